@@ -46,6 +46,7 @@ export interface Subject {
 export type Situation =
   | 'leader-gone'
   | 'leader-silent'
+  | 'leader-demotes'
   | 'host-lost'
   | 'network-blip'
   | 'patroni-hangs'
@@ -142,6 +143,8 @@ export interface Warning {
   rulesOut?: 'rto' | 'rpo' | 'one-primary' | undefined;
   /** The only situations in which it rules that out; by default those of its symptoms, or all if it has none. */
   rulesOutIn?: readonly Situation[] | undefined;
+  /** It does not rule that out in a failure that also has one of these. */
+  rulesOutUnless?: readonly Situation[] | undefined;
   /** It rules the RTO out by our model of a failure that a run can measure at its worst. That measurement then decides. */
   isEstimate?: boolean | undefined;
   /** The longest outage that it foretells. */
@@ -193,6 +196,20 @@ export const STAYS_OUT: readonly Symptom[] = [...inAnyDrill('stuck'), failing('c
 
 /** An old leader that has diverged cannot be rewound. */
 export const STAYS_DIVERGED: Symptom = { harm: 'stuck', when: ['divergence'], isExpected: true };
+
+/** Returns what a warning says about a pg_rewind that cannot run. In strict mode, the worst case then has no end. */
+export function judgeLackOfRewind(
+  { configuration, objectives }: Subject,
+  text: string,
+): Pick<Found, 'text' | 'rulesOut' | 'rulesOutIn' | 'rulesOutUnless'> {
+  if (!configuration.awaitsRewind || objectives.rtoMs === undefined) return { text };
+  return {
+    text: `${text}. A standby that is ahead of the new leader cannot follow it either, and with synchronous_mode_strict writes then stay down`,
+    rulesOut: 'rto',
+    rulesOutIn: ['leader-gone'],
+    rulesOutUnless: ['leader-demotes'],
+  };
+}
 
 /** No configuration survives the stalled disk, and only failsafe mode the loss of the DCS. */
 export const LASTING_OUTAGE: Symptom = {

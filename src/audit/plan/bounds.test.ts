@@ -102,15 +102,15 @@ describe('slow-failover', () => {
 });
 
 it.for<[string, Variation, number]>([
-  ['a named standby', {}, 23_000],
+  ['a named standby', {}, 22_500],
   ['asynchronous replication', { change: drop('synchronous_mode') }, 0],
   ['a quorum with a spare', { change: replace('synchronous_mode: true', 'synchronous_mode: quorum') }, 0],
   [
     'a quorum without one',
     { change: all(replace('synchronous_mode: true', 'synchronous_mode: quorum'), drop('server db3')), nodes: 2 },
-    23_000,
+    22_500,
   ],
-  ['a short wal_sender_timeout', { change: above('max_connections', 'wal_sender_timeout: 10s') }, 12_500],
+  ['a short wal_sender_timeout', { change: above('max_connections', 'wal_sender_timeout: 10s') }, 12_000],
 ])('bounds the wait for a silent standby with %s', async ([, variation, ms]) => {
   expect((await configurationOf(await inputOf(variation))).standbyLostMs).toBe(ms);
 });

@@ -5,3 +5,9 @@ export interface Bound {
   /** The rule in words, with its numbers. */
   rule: string;
 }
+
+/** A setting, by the name that it has in its program's own files. */
+export interface ProgramSetting {
+  program: string;
+  name: string;
+}

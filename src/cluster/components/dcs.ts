@@ -134,6 +134,8 @@ interface DcsTiming {
   notice(loopWaitMs: number, hasExpired: boolean, patroniVersion?: string): { maxMs: number; rule: string };
   /** The longest time for which it has no leader after the last one died, in ms. Absent: too short to notice. */
   election?(dcs?: DcsInForce): number;
+  /** The setting of its servers that decides that. */
+  electionSetting?: string;
   /** How long after the loss of its leader the new one lets every lease begin anew, in ms at most. Absent: not known. */
   leaseRenewalMs?(dcs?: DcsInForce): number;
   /** What the bounds take for the timers of a user's DCS, where no file that we read has them. */

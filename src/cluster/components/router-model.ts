@@ -1,7 +1,7 @@
 import type { DurationRange } from '../../core/units.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { FailureMode } from '../../history/failure-mode.js';
-import type { Bound } from './bound.js';
+import type { Bound, ProgramSetting } from './bound.js';
 
 /** Which nodes a router sends sessions to, as its configuration says. */
 export interface RoutingPolicy {
@@ -22,6 +22,10 @@ export interface Polling {
   intervalMs: number;
   /** From its first good answer until it gets writes. */
   confirmMs: number;
+  /** The settings that decide both. */
+  settings: readonly ProgramSetting[];
+  /** Those that decide how soon it drops a server. */
+  dropSettings?: readonly ProgramSetting[];
   /** The pause of a pooler in front of the router, after a connection that has failed. */
   retryMs?: number | undefined;
 }

@@ -1,19 +1,20 @@
 import { findDcs, recordedDcs } from '../../cluster/components/dcs-models.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
-import { parseInteger } from '../../cluster/components/patroni/values.js';
 import { routerModelOf } from '../../cluster/components/router-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { leaseOf } from '../../verdict/model/lease.js';
-import { leaderDropOf, standbyLostMs } from '../../verdict/model/silent-nodes.js';
+import { findSenderTimeoutMs } from '../../verdict/measure/cluster/configuration.js';
+import { leaderDropOf } from '../../verdict/model/silent-nodes.js';
+import { findStandbyAhead } from '../../verdict/model/strict-mode.js';
 import { predict } from '../../verdict/model/predictions.js';
-import type { Configuration } from '../../verdict/hazards/promises.js';
+import { mayConfirm, type Configuration } from '../../verdict/hazards/promises.js';
 import { predictAddressTimes } from '../programs/keepalived/timing.js';
 import type { VirtualIpDeployment } from '../programs/vip/load.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Stack } from './input.js';
-import { estimateWorstCaseMs } from '../../verdict/model/estimate.js';
+import { listFailoverTimers, SILENT_STANDBY_TIMERS, sumTimers } from '../../verdict/model/timers.js';
 
 /** The load of a twin. It is light, so that several twins fit on one machine. */
 export const LOAD = { writesPerSecond: 20, readsPerSecond: 10, writers: 4, readers: 4 };
@@ -33,10 +34,8 @@ type Bounds = Pick<
   | 'assumed'
   | 'address'
   | 'poolerRetryMs'
+  | 'awaitsRewind'
 >;
-
-/** PostgreSQL's default wal_sender_timeout. */
-const SENDER_TIMEOUT_MS = 60_000;
 
 /** What the judge's formulas give for a stack that has not run yet. */
 export function boundsOf(
@@ -47,40 +46,41 @@ export function boundsOf(
 ): Bounds {
   const { services } = resolved.topology;
   const [found, nodes] = [findDcs(services), membersAt(services)];
+  const address = predictAddressTimes(keepalived, wayOf(stack));
+  const { patroni } = config;
+  const synchronous = resolved.settings.synchronousNodeCount;
+  const hasSpare = nodes.filter((node) => isConfirming(stack, node)).length - 1 > synchronous;
+  const confirmers = nodes.filter((node) => mayConfirm(readTags(stack.tags?.[node]), version)).length;
   const alone = {
     config,
     dcs: found ?? recordedDcs(),
     writePacingMs: 1000 / LOAD.writesPerSecond,
     mode: 'gone',
     patroniVersion: version,
+    followMs: address?.followMs,
+    senderTimeoutMs: findSenderTimeoutMs(stack),
+    standbyAhead: findStandbyAhead('gone', { patroni, commitsWait, synchronous, confirmers }),
   } as const;
   const { timing } = alone.dcs.model;
   const hasDcsBeside = stack.layout?.sharedHosts?.some(
     (programs) => programs.some((one) => one.startsWith('dcs')) && programs.some((one) => nodes.includes(one)),
   );
   const worst = { ...alone, dcsLeaderLostMs: hasDcsBeside ? 0 : undefined };
-  const { outage, phases, electedMs = outage.maxMs } = predict(worst);
-  const address = predictAddressTimes(keepalived, wayOf(stack));
-  // The judge's bound of the routing knows neither `rise` nor `preempt_delay`.
-  const laterMs = Math.max(0, (address?.followMs ?? 0) - phases.routing.maxMs);
-  const failoverMs = Math.max(outage.maxMs + laterMs, address?.leaveMs ?? 0);
+  const { outage, electedMs = outage.maxMs } = predict(worst);
+  const failoverMs = Math.max(outage.maxMs, address?.leaveMs ?? 0);
   const leaderDropMs = leaderDropOf(alone)?.maxMs;
   const ofTwin = config.dcs?.isUnread ? {} : (config.dcs ?? {});
   const assumedMs = leaseOf(worst).maxMs - leaseOf({ ...worst, config: { ...config, dcs: ofTwin } }).maxMs;
-  const { synchronousMode, synchronousModeStrict, quorumCommit } = config.patroni;
-  const confirming = nodes.filter((node) => isConfirming(stack, node)).length;
-  const hasSpare = confirming - 1 > resolved.settings.synchronousNodeCount;
-  const waits = synchronousMode && commitsWait && nodes.length > 1 && !(quorumCommit && hasSpare);
-  const waitsForRewind = waits && synchronousModeStrict && hasSpare;
-  const estimateMs = estimateWorstCaseMs(worst, { followMs: address?.followMs, waitsForRewind });
+  const waits = patroni.synchronousMode && commitsWait && nodes.length > 1 && !(patroni.quorumCommit && hasSpare);
   return {
     failoverMs,
-    estimateMs: Math.max(estimateMs, address?.leaveMs ?? 0, leaderDropMs ?? 0),
-    electedMs: electedMs + laterMs,
+    estimateMs: sumTimers(worst, ...listFailoverTimers(worst)),
+    awaitsRewind: worst.standbyAhead !== undefined,
+    electedMs,
     address,
     poolerRetryMs: routerModelOf(config).polling?.(config)?.retryMs,
     dcsLeaderMs: Number.isFinite(failoverMs) ? outage.maxMs - predict(alone).outage.maxMs : 0,
-    standbyLostMs: waits ? standbyLostMs(worst, senderTimeoutMs(stack)) : 0,
+    standbyLostMs: waits ? sumTimers(worst, ...SILENT_STANDBY_TIMERS) : 0,
     leaseMs: timing.expiry(config.patroni, config.dcs).minMs,
     leaderDropMs,
     dcsElectionMs: found ? timing.election?.(config.dcs) : undefined,
@@ -94,14 +94,4 @@ export function boundsOf(
 function isConfirming({ tags }: Stack, node: string): boolean {
   const { nosync, nostream, replicatefrom } = readTags(tags?.[node]);
   return !nosync && !nostream && !replicatefrom;
-}
-
-/** The longest of any node; Infinity where it is off, or the running cluster's is not known. */
-function senderTimeoutMs({ project, postgresql, local = {} }: Stack): number {
-  if (project) return Infinity;
-  const own = Object.values(local).flatMap((node) => node.parameters?.['wal_sender_timeout'] ?? []);
-  const all = [postgresql?.['wal_sender_timeout'], ...own].map(
-    (value) => parseInteger(value, 'ms') ?? SENDER_TIMEOUT_MS,
-  );
-  return all.includes(0) ? Infinity : Math.max(...all);
 }

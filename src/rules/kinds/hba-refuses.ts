@@ -15,6 +15,7 @@ import {
   cannotStream,
   inAnyDrill,
   LASTING_OUTAGE,
+  judgeLackOfRewind,
   STAYS_DIVERGED,
   STAYS_OUT,
   type Problem,
@@ -44,10 +45,13 @@ function hbaRule(
     const ipv6 =
       first.from === 'loopback' ? [caveat('Where localhost is ::1 too, you add the same line for ::1/128.')] : [];
     const isRejected = refused.some((one) => isRejectedByLine(files, one));
+    const text = `${since}pg_hba of ${formatNodes(refused.map(({ to }) => to))} does not admit ${nameOf(files, first.user)} from ${callers} ${purpose}: ${harm(callers)}`;
+    const ruling = first.purpose === 'rewind' ? judgeLackOfRewind(subject, text) : undefined;
     return {
       title: shows.title,
       severity: shows.severity,
-      text: `${since}pg_hba of ${formatNodes(refused.map(({ to }) => to))} does not admit ${nameOf(files, first.user)} from ${callers} ${purpose}: ${harm(callers)}`,
+      text,
+      ...(ruling?.rulesOut && { ...ruling, ...assumeUnedited(first.to) }),
       cause: refusalOf(files, first),
       logged: shows.logged,
       sign: shows.sign,

@@ -1,7 +1,7 @@
 import { setDynamic } from '../../cluster/source/edit.js';
 import { caveat, type Fix } from '../../deployment/fix.js';
 import { needsStandby } from '../../verdict/hazards/promises.js';
-import { inAnyDrill, STAYS_DIVERGED, type Problem, type Subject } from '../rule.js';
+import { inAnyDrill, judgeLackOfRewind, STAYS_DIVERGED, type Problem, type Subject } from '../rule.js';
 
 const HARM = 'an old leader that crashed may not stream again before `patronictl reinit`, a new copy of all data';
 const OF_STRICT_MODE = '. With synchronous_mode_strict, writes stop if no other standby can follow either';
@@ -32,10 +32,13 @@ export const noRewind: Problem = {
             isTrade: true,
             cost: 'pg_rewind discards the writes that only the old leader has, so you cannot rescue them by hand.',
           };
+    const text = `${describeLack(subject)} ${HARM}`;
+    const ruling = judgeLackOfRewind(subject, text);
     return {
       title: 'A diverged leader cannot come back',
       severity: 'outage',
-      text: `${describeLack(subject)} ${HARM}${needsStandby(configuration) ? OF_STRICT_MODE : ''}`,
+      text: `${text}${needsStandby(configuration) ? OF_STRICT_MODE : ''}`,
+      ...(ruling.rulesOut && promises.rejoins === false && ruling),
       isGuess: promises.rejoins === undefined,
       logged: /wal_log_hints|forked off current database system timeline|not in this server's history/,
       symptoms: [STAYS_DIVERGED, ...inAnyDrill('stuck')],

@@ -20,13 +20,14 @@ const LEAST_TTL_S = 20;
 const ELECTION_S = 2;
 const LEAST_FAILOVER_MS = (LEAST_TTL_S + ELECTION_S) * 1000;
 
-/** etcd elects after one or two of its timeouts, and adds one more to each lease. No drill forces its leader's death. */
-const LEAST_OF_DCS = 2 / 3;
 /** The pause of HAProxy's checks after a fix. */
 const QUICK_CHECK_MS = 1000;
 /** So many checks that each take a second, a second apart, end well within the shortest ttl. */
 const MOST_FALL = 5;
 const QUICKER_CHECKS = 'HAProxy asks Patroni more often, and drops a slow node sooner.';
+
+/** After a crash of PostgreSQL, Patroni gives the key up, and goes on answering the proxy's checks. */
+const GIVES_KEY_UP: readonly Situation[] = ['postgres-dies'];
 
 type Checks = Pick<
   NonNullable<Configuration['proxy']>,
@@ -131,35 +132,18 @@ function blameElection(files: Subject['files']): Pick<Found, 'cause' | 'otherCau
   return { cause: slowest.placeOf('election-timeout'), otherCauses };
 }
 
-/** The longest outage that the settings surely allow for a dead leader, with nothing that is assumed or only taken for a slow machine. */
-function certainMs(configuration: Configuration): number {
-  const { patroni, leaseMs = patroni.ttlMs, dcsLeaderMs = 0, assumed } = configuration;
-  const expiresMs = leaseMs + LEAST_OF_DCS * Math.max(0, dcsLeaderMs - (assumed?.ms ?? 0));
-  // The leader dies just after it has renewed its key, and its successor just misses a check.
-  const takenOverMs = expiresMs + ELECTION_S * 1000 + risingMs(configuration) + (configuration.address?.followMs ?? 0);
-  return Math.max(takenOverMs, findLeavingMs(configuration));
-}
-
-/** The longest that the route takes to give up a silent leader. */
-function findLeavingMs({ address, proxy, leaderDropMs = 0 }: Configuration): number {
-  return Math.max(address?.leaveMs ?? 0, proxy ? leaderDropMs : 0);
-}
-
-/** Says in which failures the timers rule the RTO out, and whether a run can tell better. */
+/** Says in which failures the timers rule the RTO out, until a run has measured their worst case. */
 function weighTimers(
-  configuration: Configuration,
+  { estimateMs = 0, standbyLostMs = 0, assumed, address }: Configuration,
   rtoMs: number,
-): Pick<Found, 'rulesOut' | 'rulesOutIn' | 'isEstimate'> {
-  const { patroni, leaseMs = patroni.ttlMs, standbyLostMs = 0, assumed, address } = configuration;
-  // The standby's key expires just after a cycle of the leader.
-  const ofStandbyMs = Math.min(standbyLostMs - (assumed?.ms ?? 0), leaseMs + patroni.loopWaitMs);
+): Pick<Found, 'rulesOut' | 'rulesOutIn' | 'rulesOutUnless' | 'isEstimate'> {
   const rulesOutIn: Situation[] = [];
-  if (certainMs(configuration) > rtoMs) rulesOutIn.push('leader-gone');
-  if (ofStandbyMs > rtoMs) rulesOutIn.push('standby-silent');
+  if (estimateMs - (assumed?.ms ?? 0) > rtoMs) rulesOutIn.push('leader-gone');
+  if (standbyLostMs - (assumed?.ms ?? 0) > rtoMs) rulesOutIn.push('standby-silent');
+  // keepalived's `fall` delays only a holder whose host lives on.
+  if (address && address.leaveMs > rtoMs) rulesOutIn.push(address.followMs > 0 ? 'handover' : 'proxy-lost');
   if (rulesOutIn.length === 0) return {};
-  // No fault can be aimed at the checks that drop a server or move a virtual IP.
-  const isEstimate = findLeavingMs(configuration) <= rtoMs && !address?.followMs;
-  return { rulesOut: 'rto', rulesOutIn, isEstimate };
+  return { rulesOut: 'rto', rulesOutIn, rulesOutUnless: GIVES_KEY_UP, isEstimate: true };
 }
 
 function ofDrills(subject: Subject): Found | undefined {
@@ -168,7 +152,8 @@ function ofDrills(subject: Subject): Found | undefined {
   const { failoverMs, dcsLeaderMs = 0, leaderDropMs = 0, standbyLostMs = 0, patroni, assumed } = configuration;
   if (rtoMs === undefined || failoverMs === undefined) return undefined;
   const { estimateMs = failoverMs } = configuration;
-  const worstMs = Math.max(estimateMs, standbyLostMs);
+  const leaveMs = configuration.address?.leaveMs ?? 0;
+  const worstMs = Math.max(estimateMs, standbyLostMs, leaveMs);
   const isUnreachable = rtoMs < LEAST_FAILOVER_MS;
   const fix = chooseFix(subject, rtoMs);
   const { settings, ...causes } = blame(subject, fix);
@@ -177,6 +162,8 @@ function ofDrills(subject: Subject): Found | undefined {
     dcsLeaderMs > 0 && `, ${formatBound(dcsLeaderMs)} of them if its host also has the leader of the DCS`,
     standbyLostMs > Math.max(estimateMs, rtoMs) &&
       `; commits can wait ${Math.ceil(standbyLostMs / 1000)} s for a silent synchronous standby, until its key has expired and loop_wait ${formatBound(patroni.loopWaitMs)} is over`,
+    leaveMs > Math.max(estimateMs, rtoMs) &&
+      `; a host that lives on can keep the virtual IP for ${Math.ceil(leaveMs / 1000)} s after its check has begun to fail`,
     assumed && `; this assumes that ${assumed.text}`,
     isUnreachable && `; no setting keeps it below ${formatBound(LEAST_FAILOVER_MS)}`,
   ];
@@ -192,7 +179,7 @@ function ofDrills(subject: Subject): Found | undefined {
     textOfRun: `the timers are too long for your limit: ${settings}${isUnreachable ? `. No timers keep a dead leader's outage below ${formatBound(LEAST_FAILOVER_MS)}` : ''}`,
     ...causes,
     symptoms: [
-      { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: false, upToMs },
+      { harm: 'outage', when: ['leader-gone'], unless: GIVES_KEY_UP, lastsUntilHeal: false, upToMs },
       {
         harm: 'outage',
         when: ['proxy-lost', 'holder-lost'],
@@ -202,7 +189,12 @@ function ofDrills(subject: Subject): Found | undefined {
       // A frozen leader's election can take two more loops.
       { harm: 'outage', when: ['patroni-hangs'], lastsUntilHeal: false, upToMs: upToMs + 2 * promises.spreadMs },
       // A leader that hands over does not wait for its key to expire.
-      { harm: 'outage', when: ['handover', 'each-node-leads'], lastsUntilHeal: false, upToMs: upToMs - patroni.ttlMs },
+      {
+        harm: 'outage',
+        when: ['handover', 'each-node-leads'],
+        lastsUntilHeal: false,
+        upToMs: Math.max(upToMs - patroni.ttlMs, leaveMs + spreadMs),
+      },
       {
         harm: 'outage',
         when: ['standby-gone'],

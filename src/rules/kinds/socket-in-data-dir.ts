@@ -2,14 +2,14 @@ import { formatNodes } from '../../deployment/describe.js';
 import { byHand, type Edit } from '../../cluster/source/edit.js';
 import { inLayout, writtenFor } from '../../deployment/files.js';
 import { requirement } from '../../deployment/fix.js';
-import { STAYS_OUT, fileRule } from '../rule.js';
+import { STAYS_OUT, fileRule, judgeLackOfRewind } from '../rule.js';
 
 const DIRECTORY = '/run/postgresql';
 
 /** Source: patroni#781, and docs/reference/findings.md#socket-directory. */
-export const socketInDataDir = fileRule('socket-in-data-dir', (files, { configuration: { rewind } }) => {
+export const socketInDataDir = fileRule('socket-in-data-dir', (files, subject) => {
   const nodes = files.nodes.filter(({ postgres }) => postgres?.sockets === 'data-directory');
-  if (!nodes[0] || rewind !== 'rewinds') return undefined;
+  if (!nodes[0] || subject.configuration.rewind !== 'rewinds') return undefined;
   // After a reload, Patroni would look for a socket that exists only after the restart.
   const needsSocket = nodes.some((node) =>
     ['use_unix_socket', 'use_unix_socket_repl'].some((key) => writtenFor(files, node, key)),
@@ -25,7 +25,10 @@ export const socketInDataDir = fileRule('socket-in-data-dir', (files, { configur
   return {
     title: 'A socket in the data directory can break pg_rewind',
     severity: 'outage',
-    text: `the socket of ${formatNodes(nodes)} is in the data directory: pg_rewind can fail at it, after a crash or on the new leader`,
+    ...judgeLackOfRewind(
+      subject,
+      `the socket of ${formatNodes(nodes)} is in the data directory: pg_rewind can fail at it, after a crash or on the new leader`,
+    ),
     cause: inLayout(nodes[0], 'postgres.sockets'),
     logged: /\.s\.PGSQL/,
     symptoms: STAYS_OUT,

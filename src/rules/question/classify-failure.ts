@@ -81,7 +81,7 @@ function listOfLeader(step: FaultStep, scenario: Scenario, { configuration }: St
     case 'orphaned':
       return isGone ? ['leader-gone', 'patroni-dies'] : ['patroni-dies'];
     case 'cut-from-dcs':
-      return isGone ? ['leader-gone'] : ['dcs-stalls'];
+      return isGone ? ['leader-gone', 'leader-demotes'] : ['dcs-stalls'];
     case 'graceful':
     case 'switchover':
       return ['handover'];

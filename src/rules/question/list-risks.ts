@@ -2,7 +2,7 @@ import { formatRetry, listChoices } from '../../run/output/reproduce.js';
 import type { FileRemark } from '../../scenario/file/files-say.js';
 import { sentence } from '../../core/words.js';
 import type { Situation, Warning } from '../rule.js';
-import { HARMS_OF, isExpectedIn, wouldFail, type Failure } from '../weigh/failure.js';
+import { HARMS_OF, isExpectedIn, isRuledOutIn, wouldFail, type Failure } from '../weigh/failure.js';
 import type { Standard } from '../weigh/standard.js';
 import { listBlamedLines } from './blamed-lines.js';
 import { describeFailure } from './classify-failure.js';
@@ -42,7 +42,8 @@ export function findRisk(warning: Warning, question: Question): FileRemark | und
   const { about, text, restsOn, rulesOutIn } = warning;
   if (restsOn) return undefined;
   // This run measures the timers of its own failure.
-  const elsewhere = { ...warning, rulesOutIn: rulesOutIn?.filter((one) => !question.failure.situations.includes(one)) };
+  const measured = isRuledOutIn(warning, question.failure) ? question.failure.situations : [];
+  const elsewhere = { ...warning, rulesOutIn: rulesOutIn?.filter((one) => !measured.includes(one)) };
   for (const objective of ['rto', 'rpo'] as const) {
     if (standard.objectives[`${objective}Ms`] === undefined) continue;
     const found = listOtherFailures(question).find((one) => wouldFail(elsewhere, objective, standard, [one]));

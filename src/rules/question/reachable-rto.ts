@@ -18,10 +18,7 @@ export function isOfTimers({ about, outageMs }: Warning): boolean {
 /** Returns the RTO that the timers meet after all fixes, if they then still miss the user's. */
 export async function findReachableRtoMs(question: Question): Promise<number | undefined> {
   const { input, standard, failure, warnings, asked } = question;
-  // An estimate beyond the RTO rules nothing out, but a run's worst case for a dead leader has the same terms.
-  const isMissed = (one: Warning): boolean =>
-    isRuledOutIn(one, failure) || (!one.isGuess && failure.situations.includes('leader-gone'));
-  const isTooSlow = (one: Warning): boolean => isOfTimers(one) && isMissed(one);
+  const isTooSlow = (one: Warning): boolean => isOfTimers(one) && isRuledOutIn(one, failure);
   const timers = warnings.find(isTooSlow);
   // What a step by hand gains is unknown.
   if (!timers || (!timers.isUnreachable && timers.fix?.edits.some(({ of }) => of === 'hand'))) return undefined;

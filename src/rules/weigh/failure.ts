@@ -27,7 +27,10 @@ export const HARMS_OF: Readonly<Record<ObjectiveName, readonly HarmKind[]>> = {
 export const OBJECTIVES = Object.keys(HARMS_OF) as ObjectiveName[];
 
 /** Whether a failure brings about a situation in which the symptom can show. */
-export function showsIn({ situations }: Pick<Failure, 'situations'>, { when, unless }: Symptom): boolean {
+export function showsIn(
+  { situations }: Pick<Failure, 'situations'>,
+  { when, unless }: Pick<Symptom, 'when' | 'unless'>,
+): boolean {
   const isIn = (situation: Situation): boolean => situations.includes(situation);
   return (when?.some(isIn) ?? true) && !unless?.some(isIn);
 }
@@ -53,9 +56,10 @@ export function wouldFail(
 }
 
 /** Whether what a warning rules out is ruled out in this failure. Asynchronous replication loses nothing in a switchover. */
-export function isRuledOutIn({ rulesOut, rulesOutIn, symptoms = [] }: Warning, failure: Failure): boolean {
+export function isRuledOutIn(warning: Warning, failure: Failure): boolean {
+  const { rulesOut, rulesOutIn, rulesOutUnless = [], symptoms = [] } = warning;
   if (rulesOut === undefined) return false;
-  if (rulesOutIn) return rulesOutIn.some((situation) => failure.situations.includes(situation));
+  if (rulesOutIn) return showsIn(failure, { when: rulesOutIn, unless: rulesOutUnless });
   const own = symptoms.filter(({ harm }) => HARMS_OF[rulesOut].includes(harm));
   const telling = own.length > 0 ? own : symptoms;
   return telling.length === 0 || telling.some((symptom) => showsIn(failure, symptom));

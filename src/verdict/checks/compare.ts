@@ -30,6 +30,11 @@ export function compareOutage(record: OutageRecord, limit: Comparison, subject =
     return { ...fail(expected, untilHeal, reason, evidence), ...unended };
   }
 
+  if (summary.endlessWait !== undefined) {
+    const atWorst = `at worst without end, waiting for ${summary.endlessWait}`;
+    const reason = `${subject} for ${length}, and ${atWorst} that this cluster cannot run`;
+    return { ...fail(expected, `${length}, and ${atWorst}`, reason, evidence), isCertain: true };
+  }
   const unusedMs = worstMs - measuredMs;
   const atWorst = `${formatDuration(worstMs)} with the worst timing of ${nameUnusedTimers(summary)}`;
   const measured = formatMeasurement(record, length) + (unusedMs < LEAST_UNUSED_MS ? '' : `, and ${atWorst}`);

@@ -2,11 +2,13 @@ import type { FileWarning } from '../../scenario/file/files-say.js';
 import type { HarmKind } from '../hazards/harms.js';
 import type { Analysis } from '../measure/analysis.js';
 import { findEndlessOutage, spansHeal } from '../measure/outage/endless.js';
+import { lacksRewindAtWorst } from '../measure/outage/standby-rewind.js';
 import { durationOf } from '../../core/interval.js';
 
 /** Returns the mistake in the user's files that explains a check's harm. A guess explains only what nothing else does. */
 export function findMistakeBehind(check: string, harm: HarmKind, analysis: Analysis): FileWarning | undefined {
   const { warnings = [] } = analysis.scenario.filesSay ?? {};
+  if (harm === 'outage' && lacksRewindAtWorst(analysis)) return warnings.find(({ rule }) => rule === 'no-rewind');
   const fitting = warnings.filter(
     (warning) =>
       warning.symptoms.some((symptom) => fitsSymptom(symptom, { check, harm }, analysis)) &&

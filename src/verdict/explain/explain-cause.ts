@@ -11,6 +11,7 @@ import { findRuling, listRulings, nameObjective } from '../checks/kinds/configur
 import { findMistake } from '../checks/files-say.js';
 import { describeMistake } from '../checks/mistakes.js';
 import { findEndlessOutage } from '../measure/outage/endless.js';
+import { lacksRewindAtWorst } from '../measure/outage/standby-rewind.js';
 import type { Check } from '../checks/result.js';
 
 /** A missed expectation, with what the history proves about it. */
@@ -106,7 +107,9 @@ function addMistakes(causes: readonly Cause[], failed: readonly Check[], analysi
 function listUnmeasuredMisses(analysis: Analysis): FileWarning[] {
   const { facts, outage, scenario } = analysis;
   const isMeasured = facts.acks.length > 0 && !outage.neverEnded && !findEndlessOutage(analysis);
-  return isMeasured ? [] : (scenario.filesSay?.warnings.filter(({ isLikelyMiss }) => isLikelyMiss) ?? []);
+  return isMeasured && !lacksRewindAtWorst(analysis)
+    ? []
+    : (scenario.filesSay?.warnings.filter(({ isLikelyMiss }) => isLikelyMiss) ?? []);
 }
 
 /** Returns a warning as the parts of a cause. That of an older run has one line, and its remedy in one piece. */

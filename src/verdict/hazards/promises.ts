@@ -84,6 +84,8 @@ export interface Configuration {
   failoverMs?: number | undefined;
   /** The worst case that a run would find for the same failure. Reports give this figure, and call it an estimate. */
   estimateMs?: number | undefined;
+  /** The first commit after that failure can need a standby that is ahead of the new leader, and has to rewind. */
+  awaitsRewind?: boolean | undefined;
   /** The upper bound without the wait for the proxy to drop the old leader. */
   electedMs?: number | undefined;
   /** The part of it for the case that this host also has the leader of the DCS. */

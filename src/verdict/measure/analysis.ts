@@ -97,7 +97,7 @@ export function listMeasurements(facts: Facts, scenario: Scenario): Parts<Exclud
     milestones: ({ leadership, outage, rejoin }) =>
       withRejoin(milestonesOf(facts, leadership, outage.ofFailover), rejoin),
     predictions: ({ injections, leadership, milestones }) =>
-      predictionsOf({ facts, injections, milestones }, leadership),
+      predictionsOf({ facts, scenario, injections, milestones }, leadership),
     phases: ({ leadership, milestones, predictions, rejoin }) =>
       withRejoinPhase(phasesOf(milestones, predictions), rejoin, () =>
         rejoinRuleOf(facts, leadership, rejoin, predictions),
@@ -108,7 +108,7 @@ export function listMeasurements(facts: Facts, scenario: Scenario): Parts<Exclud
         facts,
         injections,
         main,
-        predict: (of, seen) => predictionsOf({ facts, injections, milestones: seen }, of),
+        predict: (of, seen) => predictionsOf({ facts, scenario, injections, milestones: seen }, of),
       });
     },
     ledger: ({ leadership }) => ledgerOf(facts, leadership.after),
@@ -128,7 +128,7 @@ export function listMeasurements(facts: Facts, scenario: Scenario): Parts<Exclud
         return { outage, milestones, misroutes, routing: phases.routing };
       };
       return routesOf(facts, all.leadership, ofLoad, (of) =>
-        predictionsOf({ facts: of, injections: all.injections, milestones: all.milestones }, all.leadership),
+        predictionsOf({ facts: of, scenario, injections: all.injections, milestones: all.milestones }, all.leadership),
       );
     },
     routeOutages: listRouteOutages,

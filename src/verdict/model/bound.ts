@@ -8,13 +8,27 @@ import type { RecoveryWork } from './recovery-work.js';
 export { formatBound, type Bound };
 export type { FailureMode } from '../../scenario/faults/failure-mode.js';
 
-export interface PredictionInput {
+/** The settings and the failure from which the timers of an outage follow. */
+export interface TimerInput {
   config: EffectiveConfig;
   mode: FailureMode;
   dcs: StackDcs;
-  writePacingMs: number;
   /** The version of Patroni that ran; without one, a current one. */
   patroniVersion?: string | undefined;
+  /** When the DCS lost its leader, too, in ms after the fault; negative: before it. */
+  dcsLeaderLostMs?: number | undefined;
+  /** The leader's processes stand still, while its kernel accepts connections. */
+  isFrozen?: boolean | undefined;
+  /** What becomes of a standby that is ahead of the new leader. Absent: no commit waits for such a one. */
+  standbyAhead?: 'follows' | 'stays-out' | undefined;
+  /** PostgreSQL's wal_sender_timeout; absent where it is off or unknown. */
+  senderTimeoutMs?: number | undefined;
+  /** How long the user's keepalived takes to give the address to a new leader. */
+  followMs?: number | undefined;
+}
+
+export interface PredictionInput extends TimerInput {
+  writePacingMs: number;
   /** Number of members that were up before the fault, if it is known. */
   members?: number | undefined;
   /** From the last write on the old leader until that node streams from the new one, in ms; undefined: not known. */
@@ -23,10 +37,6 @@ export interface PredictionInput {
   sinceFailsafeMs?: number | undefined;
   /** When its watchdog or supervisor killed the leader, in ms after the fault; undefined: not while it had the key. */
   resetMs?: number | undefined;
-  /** When the DCS lost its leader, too, in ms after the fault; negative: before it. */
-  dcsLeaderLostMs?: number | undefined;
-  /** The leader's processes stand still, while its kernel accepts connections. */
-  isFrozen?: boolean | undefined;
   /** Clients wrote to a leader that was cut off, through a proxy on its host. */
   wroteThroughOwnProxy?: boolean | undefined;
   /** What the leaders did for their data between the fault and the next write. */

@@ -3,6 +3,7 @@ import { pollsShutdown } from '../../cluster/components/patroni/versions.js';
 import type { DurationRange } from '../../core/units.js';
 import { ANSWERS_MS, formatBound, type Bound, type PredictionInput } from './bound.js';
 import { leaseOf } from './lease.js';
+import { sumTimers } from './timers.js';
 
 /** How long the old leader holds its key after the fault, and after its last write. */
 export interface KeyLoss {
@@ -50,7 +51,7 @@ export function keyLossOf(input: PredictionInput): KeyLoss {
     case 'crash-in-place':
     case 'crash-failover':
     case 'crash-unstartable':
-      return crash(input.mode, input.config.patroni.loopWaitMs);
+      return crash(input.mode, sumTimers(input, 'leader-loop'));
   }
 }
 
@@ -66,7 +67,7 @@ function expiry(input: PredictionInput, goesOn: DurationRange): KeyLoss {
   const lease = leaseOf(input);
   const detection = {
     minMs: Math.max(0, lease.minMs - loopWaitMs - CYCLE_JITTER_MS),
-    maxMs: lease.maxMs,
+    maxMs: sumTimers(input, 'dcs-election', 'leader-key'),
     rule:
       `ttl ${formatBound(ttlMs)}${lease.soonest} − loop_wait ${formatBound(loopWaitMs)} − 0.5 s (a cycle's jitter) … ` +
       `ttl${lease.latest}`,

@@ -1,11 +1,10 @@
 import { routerModelOf } from '../../cluster/components/router-models.js';
 import { formatBound } from '../../core/units.js';
 import type { Predictions } from './predictions.js';
-import { ANSWERS_MS, type Bound, type PredictionInput } from './bound.js';
-import { leaseOf } from './lease.js';
+import type { Bound, PredictionInput, TimerInput } from './bound.js';
 
 /** From the fault until the router has dropped a leader that is silent. Undefined: no session waits for that. */
-export function leaderDropOf({ config, mode, isFrozen = false }: PredictionInput): Bound | undefined {
+export function leaderDropOf({ config, mode, isFrozen = false }: TimerInput): Bound | undefined {
   // Beside a frozen Patroni, PostgreSQL goes on. Its commits hang only when their standby has left it.
   const hangs = mode === 'gone' || mode === 'isolated' || (mode === 'frozen' && config.patroni.synchronousMode);
   return hangs ? routerModelOf(config).untilDropped?.(config, isFrozen || mode === 'frozen') : undefined;
@@ -28,13 +27,4 @@ export function withLeaderDrop(predictions: Predictions, input: PredictionInput,
     electedMs: outage.maxMs,
     outage: { ...outage, maxMs: Math.max(outage.maxMs, hangsMs + attemptMs) },
   };
-}
-
-/**
- * How long commits wait for a synchronous standby that has fallen silent. Patroni names another once the standby's
- * member key has expired, or PostgreSQL has ended its WAL sender (postgresql/sync.py, _ReplicaList). Neither wakes the
- * leader, so its next cycle does that.
- */
-export function standbyLostMs(input: Omit<PredictionInput, 'mode'>, senderTimeoutMs: number): number {
-  return Math.min(leaseOf(input).maxMs, senderTimeoutMs) + input.config.patroni.loopWaitMs + ANSWERS_MS;
 }

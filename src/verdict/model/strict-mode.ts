@@ -1,4 +1,6 @@
 import type { EffectiveConfig } from '../../history/events.js';
+import type { Configuration } from '../hazards/promises.js';
+import type { FailureMode, TimerInput } from './bound.js';
 
 /** The rule for a new leader that takes no write before the old one is back. */
 export const AWAITS_OLD_LEADER =
@@ -14,4 +16,26 @@ export function awaitsOldLeader(
   members: number | undefined,
 ): boolean {
   return synchronousModeStrict && members !== undefined && members >= 2 && members - unconfirmingReplicas <= 2;
+}
+
+/** The leader sends all its WAL to every standby before it stops, or it stays the leader. */
+const ORDERLY: readonly FailureMode[] = ['graceful', 'switchover', 'cut-from-dcs', 'crash-in-place'];
+
+interface Standbys extends Pick<Configuration, 'patroni' | 'rewind' | 'commitsWait'> {
+  /** How many of them are synchronous. */
+  synchronous: number;
+  /** How many members could confirm a commit, with the leader. */
+  confirmers: number;
+}
+
+/**
+ * Whether the first commit can need a standby that is ahead of the new leader, and whether that one then follows. Only
+ * the synchronous standby may be promoted, and the last WAL of a dying leader can reach all but that one. With quorum
+ * commit, or among several synchronous standbys, the one that is ahead wins.
+ */
+export function findStandbyAhead(mode: FailureMode, standbys: Standbys): TimerInput['standbyAhead'] {
+  const { patroni, rewind, commitsWait = true, synchronous, confirmers } = standbys;
+  if (!patroni.synchronousModeStrict || patroni.quorumCommit || !commitsWait) return undefined;
+  if (ORDERLY.includes(mode) || synchronous !== 1 || confirmers <= 2) return undefined;
+  return rewind === 'off' || rewind === 'no-hints' ? 'stays-out' : 'follows';
 }

@@ -4,12 +4,10 @@ import { afterFailsafe } from './after-failsafe.js';
 import { formatBound, type Bound, type FailureMode, type PredictionInput } from './bound.js';
 import { leaseOf } from './lease.js';
 import { awaitsOldLeader } from './strict-mode.js';
+import { findNotice, sumTimers } from './timers.js';
 
 /** For the members that answer, and for the put of the key. */
-export const MEMBERS_ANSWER_MS = 1000;
-
-/** Patroni's timeout for a member's REST API when it asks which is ahead; hard-coded (ha.py, fetch_node_status). */
-const DEAD_PEER_MS = 2000;
+const MEMBERS_ANSWER_MS = 1000;
 /** Assumed rounds of an election while the old leader writes. No rule bounds them; more than this is a finding. */
 const WRITING_ROUNDS = 3;
 /** Assumed for the end of recovery, which has only the last WAL to replay. No setting bounds it; more is a finding. */
@@ -40,7 +38,7 @@ export function takeoverOf(input: PredictionInput): Takeover {
     rule: `no setting bounds the end of recovery: up to ${formatBound(PROMOTION_MS)} taken`,
   };
   const router = routerModelOf(input.config);
-  const routing = router.routing(input.config);
+  const routing = routingOf(input);
   const client = clientOf(input);
   const takenToWritten = {
     minMs: router.leastRoutingMs(input.config),
@@ -58,6 +56,14 @@ export function takeoverOf(input: PredictionInput): Takeover {
   return { election, promotion, routing, client, attemptMs, takenToWritten };
 }
 
+/** T6 → T7. The router's own bound has a margin for its answers, but does not know every line of the user's files. */
+function routingOf(input: PredictionInput): Bound {
+  const routing = routerModelOf(input.config).routing(input.config);
+  const checksMs = sumTimers(input, 'router-checks');
+  if (checksMs <= routing.maxMs) return routing;
+  return { ...routing, maxMs: checksMs, rule: `0 … ${formatBound(checksMs)} for the checks that move the address` };
+}
+
 /**
  * Bounds of T3 → T4. Each replica asks all others for their position and leaves the key to one that is ahead, until its
  * next cycle (ha.py, _is_healthiest_node). With the leader gone, positions stand still and the first round decides. A
@@ -67,27 +73,27 @@ export function takeoverOf(input: PredictionInput): Takeover {
 function electionOf(input: PredictionInput): Bound {
   const { loopWaitMs } = input.config.patroni;
   const cycle = `loop_wait ${formatBound(loopWaitMs)}`;
-  const notice = input.dcs.model.timing.notice(loopWaitMs, !GIVES_KEY_AWAY.includes(input.mode), input.patroniVersion);
+  const deadPeerMs = sumTimers(input, 'dead-peer');
   const upTo = (ms: number, ...rules: string[]): Bound => ({
     minMs: 0,
-    maxMs: notice.maxMs + ms + MEMBERS_ANSWER_MS,
-    rule: [notice.rule, ...rules, '1 s for the members that answer'].filter(Boolean).join(' + '),
+    maxMs: sumTimers(input, 'replica-loop') + ms + MEMBERS_ANSWER_MS,
+    rule: [findNotice(input).rule, ...rules, '1 s for the members that answer'].filter(Boolean).join(' + '),
   });
   const pausesMs = (WRITING_ROUNDS - 1) * loopWaitMs;
   const pauses = `with ${cycle} between them (the old leader's WAL goes on; no rule bounds their number)`;
   switch (input.mode) {
     case 'gone':
     case 'isolated':
-      return upTo(DEAD_PEER_MS, "2 s for the dead leader's REST API (hard-coded)");
+      return upTo(deadPeerMs, "2 s for the dead leader's REST API (hard-coded)");
     case 'graceful':
-      return upTo(DEAD_PEER_MS, "2 s if the stopped leader's REST API hangs (hard-coded)");
+      return upTo(deadPeerMs, "2 s if the stopped leader's REST API hangs (hard-coded)");
     case 'frozen':
       return {
         ...upTo(
-          WRITING_ROUNDS * DEAD_PEER_MS + pausesMs,
+          WRITING_ROUNDS * deadPeerMs + pausesMs,
           `2 s for the frozen REST API (hard-coded) … ${WRITING_ROUNDS} rounds of that ${pauses}`,
         ),
-        minMs: DEAD_PEER_MS,
+        minMs: deadPeerMs,
       };
     case 'orphaned':
       return upTo(pausesMs, `${WRITING_ROUNDS} rounds ${pauses}`);
@@ -112,7 +118,7 @@ function withRaceBackoff(election: Bound, input: PredictionInput): Bound {
   const { raceBackoffMs = 0, loopWaitMs } = config.patroni;
   if (raceBackoffMs <= 0 || mode === 'crash-in-place') return election;
   const walGoesOn = mode === 'frozen' || mode === 'orphaned' || (mode === 'cut-from-dcs' && outlivesKey(input));
-  const waitMs = Math.max(loopWaitMs, walGoesOn ? raceBackoffMs : 0) + loopWaitMs;
+  const waitMs = Math.max(sumTimers(input, 'race-backoff'), walGoesOn ? raceBackoffMs + loopWaitMs : 0);
   const why = walGoesOn ? 'while WAL arrives, and a cycle' : 'up to two cycles once no more WAL arrives';
   return {
     ...election,
@@ -142,10 +148,13 @@ function findStandbyWaitMs({ config: { patroni }, members }: PredictionInput): n
 function clientOf(input: PredictionInput): Bound {
   const { config, mode, writePacingMs } = input;
   const { loopWaitMs, synchronousModeStrict } = config.patroni;
-  const strictMs = findStandbyWaitMs(input);
-  const strict =
-    `; ${synchronousModeStrict ? 'synchronous_mode_strict' : 'quorum commit'}: a write waits for a standby, ` +
-    `loop_wait ${formatBound(loopWaitMs)} + 5 s (wal_retrieve_retry_interval)`;
+  const rewindMs = input.standbyAhead ? sumTimers(input, 'standby-rewind') : 0;
+  const strictMs = Math.max(findStandbyWaitMs(input), rewindMs);
+  const wait =
+    rewindMs > findStandbyWaitMs(input)
+      ? `${formatBound(rewindMs)} if that has to rewind`
+      : `loop_wait ${formatBound(loopWaitMs)} + 5 s (wal_retrieve_retry_interval)`;
+  const strict = `; ${synchronousModeStrict ? 'synchronous_mode_strict' : 'quorum commit'}: a write waits for a standby, ${wait}`;
   const { maxMs, rule } = routerModelOf(config).attempt(config, mode);
   const attempt = `one paced interval ${formatBound(writePacingMs)} + ${rule}`;
   return {

@@ -83,6 +83,7 @@ export const consulModel: DcsModel = {
       rule: '1 s (Patroni does not watch Consul in the last second of a cycle)',
     }),
     election: electionMs,
+    electionSetting: 'raft_multiplier',
     // A new leader begins the timers of all sessions anew (consul: session_ttl.go, initializeSessionTimers).
     leaseRenewalMs: electionMs,
     // docs/reference/findings.md#dead-consul-server

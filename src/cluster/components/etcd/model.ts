@@ -66,6 +66,7 @@ export const etcdModel: DcsModel = {
     notice: () => ({ maxMs: 0, rule: '' }),
     /** A member waits for 1 to 2 election time-outs, at random. */
     election: (dcs) => 2 * (dcs?.electionMs ?? DEFAULT_ELECTION_MS),
+    electionSetting: 'election-timeout',
     /** The new leader refreshes all leases, and adds one election time-out (server/lease/lessor.go, Promote). */
     leaseRenewalMs: (dcs) => 3 * (dcs?.electionMs ?? DEFAULT_ELECTION_MS),
     assumed: 'etcd has its default election timeout of 1 s',

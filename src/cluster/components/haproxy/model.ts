@@ -146,6 +146,8 @@ export const HAPROXY_MODEL: RouterModel = {
       title: 'HAProxy',
       intervalMs: spreadPauses(config.haproxy, config.haproxy.downinterMs).maxMs,
       confirmMs: spreadPauses(config.haproxy, riseMs(config)).maxMs,
+      settings: ['downinter', 'fastinter', 'rise'].map((name) => ({ program: 'HAProxy', name })),
+      dropSettings: ['inter', 'fastinter', 'fall', 'timeout check'].map((name) => ({ program: 'HAProxy', name })),
     },
   untilGivenUp,
   untilDropped,

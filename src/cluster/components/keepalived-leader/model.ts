@@ -42,6 +42,7 @@ export const KEEPALIVED_LEADER_MODEL = leaderModel('keepalived on the leader', r
     title: 'keepalived',
     intervalMs: vipMs(config, 'checkIntervalMs'),
     confirmMs: predictMasterDownMs(vipMs(config, 'advertIntMs'), PRIORITY, VRRP_VERSION.latest),
+    settings: ['interval', 'rise', 'advert_int', 'preempt_delay'].map((name) => ({ program: 'keepalived', name })),
     ...config.vip?.admission,
   }),
 });

@@ -25,6 +25,7 @@ function polling(config: EffectiveConfig): Polling {
     title: 'vip-manager',
     intervalMs: vipMs(config, 'vipManagerIntervalMs'),
     confirmMs: 0,
+    settings: [{ program: 'vip-manager', name: 'interval' }],
     ...config.vip?.admission,
   };
 }

@@ -33,6 +33,7 @@ export const zookeeperModel: DcsModel = {
   timing: {
     /** The followers miss a silent leader after syncLimit, which is 5 ticks. */
     election: () => 5 * TICK_MS + ELECTION_MS,
+    electionSetting: 'tickTime',
     assumed: 'ZooKeeper has the tickTime of its sample file, 2 s, and its maxSessionTimeout allows the whole ttl',
     /** Under a new leader all sessions begin anew. */
     leaseRenewalMs: () => 5 * TICK_MS + ELECTION_MS,

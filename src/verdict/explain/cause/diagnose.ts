@@ -3,7 +3,9 @@ import { formatList, sentence } from '../../../core/words.js';
 import { hasTag, type CheckName } from '../../checks/index.js';
 import { findLowerBoundMs, upperBound } from '../../checks/kinds/write-outage.js';
 import { heldTheKey, sawLeaderKey } from '../../measure/failover/leader.js';
+import { findPartialOutage } from '../../measure/outage/hung-sessions.js';
 import { lacksStandby, NO_STANDBY } from '../../measure/outage/no-standby.js';
+import { lacksRewindAtWorst } from '../../measure/outage/standby-rewind.js';
 import { durationOf } from '../../../core/interval.js';
 import { isQuotable, quoteErrors } from '../../measure/rejoin/quote-errors.js';
 import type { Check } from '../../checks/result.js';
@@ -32,6 +34,15 @@ export interface Diagnosis {
 
 const NO_DIAGNOSIS: Diagnosis = { links: [], sentences: [], remedies: [] };
 
+const LACK_OF_REWIND: Diagnosis = {
+  ...NO_DIAGNOSIS,
+  remedies: [
+    { text: 'Turn on `use_pg_rewind`, with `wal_log_hints` or data checksums.', rule: 'no-rewind', when: () => true },
+  ],
+  isOfOutage: true,
+  isComplete: true,
+};
+
 /** Their own clause already says why the load was refused. */
 const TELL_REFUSAL: readonly BreakKind[] = ['refuses', 'connection-fails', 'in-recovery'];
 
@@ -48,6 +59,7 @@ export const DIAGNOSES: Readonly<Partial<Record<CheckName, Diagnose>>> = {
   rejoin: diagnoseAbsence,
   'old-leader': diagnoseAbsence,
   convergence: diagnoseAbsence,
+  'hung-sessions': diagnoseHang,
 };
 
 /** What the history proves about one failed check. The nodes' own words are quoted apart from it (decisions/). */
@@ -75,6 +87,7 @@ function diagnoseOutage(analysis: Analysis, check: Check, failed: readonly strin
   const { change } = leadership;
   const outage = hasMoved && !isLengthMissed && change ? all.find((one) => isWithin(change, one)) : worst;
   if (!outage) return NO_DIAGNOSIS;
+  if (hasTag(check.name, 'write-outage') && lacksRewindAtWorst(analysis)) return LACK_OF_REWIND;
   const limitMs = isLengthMissed ? (upperBound(analysis) ?? 0) : Infinity;
   const links = findBrokenLinks(analysis, outage, { limitMs, isStart: hasMoved });
   const hasHoldups = check.name === 'leader' ? change === null : neverEnded;
@@ -139,6 +152,18 @@ function diagnoseRefusal(analysis: Analysis): Diagnosis {
   const refusal = explainRefusal(analysis);
   const isComplete = refusal.length > 0 && listAbsent(analysis).length === 0;
   return { links: [], sentences: [...refusal, ...absent], remedies, isComplete };
+}
+
+function diagnoseHang(analysis: Analysis): Diagnosis {
+  const isStranded = analysis.routeOutages.some((route) =>
+    findPartialOutage('writer', route, analysis)?.record.timers.some(({ name }) => name === 'retransmission'),
+  );
+  if (!isStranded) return NO_DIAGNOSIS;
+  const cause =
+    "The virtual IP left the host of these sessions. Each goes on only with TCP's next retransmission after the address has arrived elsewhere, and TCP doubles its pause each time.";
+  const text = "Give your clients a timeout below your limit, such as libpq's `tcp_user_timeout` with keepalives.";
+  const remedies = [{ text, hazard: 'stranded-connections', when: () => true }];
+  return { links: [], sentences: [cause], remedies, isComplete: true };
 }
 
 function diagnoseLoss(analysis: Analysis): Diagnosis {

@@ -48,7 +48,9 @@ export function tellWrites(result: RunResult): ToldWrites | undefined {
           ? [`${UNTIL_HEAL}, and were down for ${length}`, `${length}, until the fault was healed`]
           : [`${isPause ? 'paused' : 'were down'} for ${length}`, length];
   const hasOthers = count > 1 && totalMs - longestMs >= SHORT_PAUSE_MS;
-  const worst = describeWorstCase(lengthMs, timings.worstCase?.outageMs, limitMs);
+  const worst = ofRoute.some(({ end, endlessWait }) => !end && endlessWait)
+    ? { text: 'at worst without end', isDeciding: true }
+    : describeWorstCase(lengthMs, timings.worstCase?.outageMs, limitMs);
   const busy = timings.isMachineBusy && count > 0 ? ' on a busy machine' : '';
   const limit = describeLimit(limitMs, limitMs === userOptions?.rtoMs);
   return {

@@ -1,6 +1,12 @@
 import { isDcs, recordedDcs } from '../../../cluster/components/dcs-models.js';
 import { readTags } from '../../../cluster/components/patroni/tags.js';
-import { isTruthy, parseBoolean, scalarText, sectionOf } from '../../../cluster/components/patroni/values.js';
+import {
+  isTruthy,
+  parseBoolean,
+  parseInteger,
+  scalarText,
+  sectionOf,
+} from '../../../cluster/components/patroni/values.js';
 import { findPostgresqlMajor } from '../../../core/packages.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
@@ -92,4 +98,17 @@ function rewindOf(stack: Stack, nodes: readonly string[]): Configuration['rewind
 function commitsWaitOn({ postgresql, local }: Stack, node: string): boolean {
   const value = local?.[node]?.parameters?.['synchronous_commit'] ?? postgresql?.['synchronous_commit'];
   return parseBoolean(value) !== false && scalarText(value).toLowerCase() !== 'local';
+}
+
+/** PostgreSQL's default wal_sender_timeout. */
+const SENDER_TIMEOUT_MS = 60_000;
+
+/** The longest wal_sender_timeout of any node; undefined where it is off, or the running cluster's is not known. */
+export function findSenderTimeoutMs({ project, postgresql, local = {} }: Stack): number | undefined {
+  if (project) return undefined;
+  const own = Object.values(local).flatMap((node) => node.parameters?.['wal_sender_timeout'] ?? []);
+  const all = [postgresql?.['wal_sender_timeout'], ...own].map(
+    (value) => parseInteger(value, 'ms') ?? SENDER_TIMEOUT_MS,
+  );
+  return all.includes(0) ? undefined : Math.max(...all);
 }

@@ -1,8 +1,13 @@
 import { recordedDcs } from '../../../cluster/components/dcs-models.js';
+import { readTags } from '../../../cluster/components/patroni/tags.js';
 import { membersAt, siteOf } from '../../../cluster/components/sites.js';
 import type { EffectiveConfig } from '../../../history/events.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
+import { mayConfirm } from '../../hazards/promises.js';
+import { findStandbyAhead } from '../../model/strict-mode.js';
+import { writtenIn } from '../cluster/configuration.js';
+import { findSyncKey } from '../cluster/sync-key.js';
 import { resetDuring } from '../cluster/watchdog.js';
 import type { Facts } from '../events/facts.js';
 import { hitsDcsLeader, killedAfterMs } from '../events/injections.js';
@@ -12,11 +17,11 @@ import { ownProxyOf } from '../routes/own-proxy.js';
 import { sinceFailsafe } from '../../model/after-failsafe.js';
 import { leaderWorkIn } from '../rejoin/leader-work.js';
 
-export type PredictedFrom = Pick<Analysis, 'facts' | 'milestones' | 'injections'>;
+export type PredictedFrom = Pick<Analysis, 'facts' | 'scenario' | 'milestones' | 'injections'>;
 
 /** What the bounds of a run follow from. */
 export function predictionInput(
-  { facts, injections, milestones: { T0, T1, T3, T8, T9 } }: PredictedFrom,
+  { facts, scenario, injections, milestones: { T0, T1, T3, T8, T9 } }: PredictedFrom,
   config: EffectiveConfig,
   mode: FailureMode,
 ): PredictionInput {
@@ -29,13 +34,22 @@ export function predictionInput(
   const reset = cause && resetDuring(facts, cause);
   const endedMs = T0 && reset ? reset.t - T0.atMs : cause && killedAfterMs(cause);
   const ofDcs = injections.findLast((one) => hitsDcsLeader(one) && one.beganMs < (T3?.atMs ?? Infinity));
+  const up = membersAt(nodes, site).filter((node) => wasUp(facts, node, upBeforeMs));
+  const { stack } = scenario;
+  const standbyAhead = findStandbyAhead(mode, {
+    patroni: config.patroni,
+    ...writtenIn(stack, up, config.patroni.ttlMs),
+    synchronous: findSyncKey(facts, upBeforeMs)?.standbys.length ?? 1,
+    confirmers: up.filter((node) => mayConfirm(readTags(stack.tags?.[node]), start?.versions.patroni ?? '')).length,
+  });
   return {
     config,
     mode,
     dcs: recordedDcs(start?.nodes),
     writePacingMs,
     patroniVersion: start?.versions.patroni,
-    members: membersAt(nodes, site).filter((node) => wasUp(facts, node, upBeforeMs)).length,
+    members: up.length,
+    standbyAhead,
     work: leaderWorkIn(facts, { fromMs: upBeforeMs, toMs: T8?.atMs ?? Infinity }),
     oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
     sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,

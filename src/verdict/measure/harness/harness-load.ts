@@ -32,7 +32,7 @@ type Judged = Pick<Analysis, 'facts' | 'scenario'>;
  */
 const BESIDE_LOAD = 8;
 /** The default of a scenario's `statementTimeout` (scenario/file/schema.ts). */
-const USUAL_TIMEOUT_MS = 30_000;
+export const USUAL_TIMEOUT_MS = 30_000;
 /** By the clock of the run, a timer may fire some ms early. */
 const TIMER_ERROR_MS = 100;
 

@@ -12,9 +12,10 @@ import { ROUTE_LOAD } from '../../../core/connection-bounds.js';
 import type { Facts } from '../events/facts.js';
 import { readOutageOf } from '../reads/read-outage.js';
 import { findFreeingHeal } from './endless.js';
-import { recordWait, type OutageEnd, type OutageRecord } from './record.js';
+import { recordWait, summarizeOutage, type OutageEnd, type OutageRecord } from './record.js';
 import { shareTimers, type RouteOutages } from './route-records.js';
 import { findMin } from '../../../core/extremes.js';
+import { listStrandedWrites, measureRetransmission } from './stranded-writes.js';
 
 /** The sessions of one pool that still waited for an answer when others worked again. */
 export interface HungPool {
@@ -65,7 +66,10 @@ export function findPartialOutage(
   const { facts } = route;
   const [all, outages] = pool === 'writer' ? [facts.writes, route.outage.all] : [facts.reads, readOutageOf(facts).all];
   const size = route.isOfLoad ? countSessions(pool, facts) : ROUTE_LOAD[pool === 'writer' ? 'sessions' : 'readers'];
-  const { own, hangs } = listHangs(size, all, outages, facts);
+  const { own, hangs: overtaken } = listHangs(size, all, outages, facts);
+  const isWorstCase = pool === 'writer' && analysis.limits.writeOutage?.isWorstCase;
+  const stranded = isWorstCase ? listStrandedWrites(facts).filter((one) => findSlot(one) < size) : [];
+  const hangs = [...new Set([...overtaken, ...stranded])];
   const hang = longest(hangs.map(({ startMs, t }) => ({ fromMs: startMs, toMs: t })));
   const times = { faultMs: facts.firstFaultMs ?? facts.load.fromMs, endMs: facts.load.toMs };
   const beyondPort = findClientOutages(own, Infinity, times).filter(
@@ -92,7 +96,11 @@ export function findPartialOutage(
   const end = findHangEnd(worst, hangs, analysis);
   const length = `${end ? 'at least' : 'up to'} ${formatDuration(durationOf(worst))}`;
   const text = `${new Set(hangs.map(findSlot)).size} of ${plural(size, pool)} hung for ${length}`;
-  return { record: { ...recordWait(route.name, worst, firstIds(hangs)), end }, isHang: true, text };
+  const wait = { ...recordWait(route.name, worst, firstIds(hangs)), end };
+  const record = { ...wait, timers: stranded[0] ? measureRetransmission(stranded[0], wait, route, analysis) : [] };
+  const { worstMs, unused } = summarizeOutage(record);
+  const atWorst = unused.length > 0 && !end ? `, and at worst for ${formatDuration(worstMs)}` : '';
+  return { record, isHang: true, text: text + atWorst };
 }
 
 /** Undefined if the hang ended by itself. With an RTO, the load gives a statement up only once that is over. */

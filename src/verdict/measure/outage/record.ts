@@ -2,6 +2,7 @@ import type { DurationRange } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
 import type { Delay } from '../harness/delay.js';
 import { totalOf, type Interval } from '../../../core/interval.js';
+import { listShares } from '../../model/terms.js';
 import type { Timer } from './timers.js';
 
 /** What one failure has cost one sender of requests. `compare.ts` holds it against a limit. */
@@ -60,6 +61,8 @@ export interface OutageSummary extends Pick<OutageRecord, 'sender' | 'kind' | 'f
   worstMs: number;
   unused: { of: string; ms: number }[];
   end?: EndKind;
+  /** A wait that this run was spared, and that would not have ended. `worstMs` holds only where it does end. */
+  endlessWait?: string;
 }
 
 /** Less than this is within the error of the measurement. */
@@ -68,13 +71,19 @@ export const LEAST_UNUSED_MS = 50;
 /** Adds a record up. */
 export function summarizeOutage(record: OutageRecord): OutageSummary {
   const { sender, kind, fromMs, toMs, parts, timers, leastMs, end } = record;
-  const unused = timers.filter(({ unusedMs }) => unusedMs > 0).map(({ of, unusedMs }) => ({ of, ms: unusedMs }));
+  const unused = listUnused(timers);
+  const endlessWait = timers.find(({ isEndless }) => isEndless)?.of;
   const unusedMs = unused.reduce((sum, { ms }) => sum + ms, 0);
   const measuredMs = totalOf(parts);
   const waitedMs = measuredMs - totalOf(findDelay(record).during);
   const floorMs = leastMs === undefined ? 0 : Math.min(measuredMs, Math.max(waitedMs, leastMs)) + unusedMs;
-  const figures = { floorMs, measuredMs, worstMs: measuredMs + unusedMs, unused };
+  const figures = { floorMs, measuredMs, worstMs: measuredMs + unusedMs, unused, ...(endlessWait && { endlessWait }) };
   return { sender, kind, fromMs, toMs, ...figures, ...(end && { end: end.kind }) };
+}
+
+/** What each timer adds to the measurement in the worst case. */
+export function listUnused(timers: readonly Timer[]): OutageSummary['unused'] {
+  return listShares(timers, ({ unusedMs }) => unusedMs).flatMap(([{ of }, ms]) => (ms > 0 ? { of, ms } : []));
 }
 
 /** The timers that make the worst case longer, as a noun: "the leader key and HAProxy's checks". */
@@ -92,7 +101,10 @@ export function recordWait(sender: string, { fromMs, toMs }: Interval, evidence:
 
 /** The record for a limit that is about this run alone. */
 export function dropUnused(record: OutageRecord): OutageRecord {
-  return { ...record, timers: record.timers.map((timer) => ({ ...timer, unusedMs: 0, unknownMs: 0 })) };
+  return {
+    ...record,
+    timers: record.timers.map((timer) => ({ ...timer, unusedMs: 0, unknownMs: 0, isEndless: undefined })),
+  };
 }
 
 /** Load cannot stretch a timer, so it can lengthen only the rest of the outage. */

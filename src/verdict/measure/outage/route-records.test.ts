@@ -47,7 +47,9 @@ describe('the records of a route', () => {
     const builder = alone()
       .add({ ...early, t: 600, up: false })
       .add({ ...early, t: 41_000, up: true });
-    expect(listRecords(builder)[0].timers).toEqual(listRecords(alone())[0].timers);
+    const listTimes = (run: HistoryBuilder) =>
+      listRecords(run)[0].timers.map(({ name, used, unusedMs }) => [name, used, unusedMs]);
+    expect(listTimes(builder)).toEqual(listTimes(alone()));
   });
 
   it('blame the fault for a failover that it forced, also if the end of the key was not seen', () => {

@@ -11,7 +11,7 @@ import { overlapMs, type Interval } from '../../../core/interval.js';
 import { boundDowntime, listDowntimes, type Downtime } from './downtime.js';
 import { findJudgedEnd, findOutageEnd } from './endless.js';
 import { dropUnused, summarizeOutage, type OutageRecord } from './record.js';
-import { addStandbyWait, findAwaitedRewind } from './standby-rewind.js';
+import { findAwaitedRewind } from './standby-rewind.js';
 import { listTimers } from './timers.js';
 import type { WriteOutage } from './write-outage.js';
 
@@ -63,7 +63,7 @@ function recordDowntime(
     analysis.injections.some((one) => restartsPatroni(one, downtime));
   const hasRewound = isWithin(findAwaitedRewind(analysis)?.t);
   const forced = failovers.filter((one) => isForced(one) && one.leadership.change);
-  const timers = parts.flatMap((part) => addStandbyWait(listTimers(part, facts, analysis), part, analysis));
+  const timers = parts.flatMap((part) => listTimers(part, facts, analysis));
   // A router's timers run after any failover, also after one that a stall has set off.
   const isOfFault = forced.length > 0 || timers.some(({ used, isOfRouter }) => used && !isOfRouter);
   const leastMs = forced.reduce((sum, { predictions }) => sum + (predictions?.outage.minMs ?? 0), 0);

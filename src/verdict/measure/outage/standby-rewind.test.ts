@@ -28,6 +28,33 @@ it.each([
   expect(judge(askWorstCase(60_000), events).outages[0].worstMs).toBeCloseTo(worstMs, -2);
 });
 
+it('counts that wait although the promotion was seen only after the first commit', () => {
+  const events = timeOutage({ config, writable: 34_400, firstWrite: 34_300 }).events();
+  expect(judge(askWorstCase(60_000), events).outages[0].worstMs).toBeCloseTo(34_300 + 2500 + 15_000, -2);
+});
+
+it.each([
+  ['no use_pg_rewind', { use_pg_rewind: false }, config, 'fail'],
+  [
+    'a new copy in its place',
+    { use_pg_rewind: false, remove_data_directory_on_diverged_timelines: true },
+    config,
+    'pass',
+  ],
+  ['use_pg_rewind', { use_pg_rewind: true }, config, 'pass'],
+  ['neither it nor strict mode', { use_pg_rewind: false }, { patroni: { synchronousMode: true } }, 'pass'],
+])('that wait has no end without a rewind: with %s', (_what, postgresql, settings, expected) => {
+  const scenario = askWorstCase(600_000, {}, { stack: { patroni: { postgresql } } });
+  const { checks, outages, remedy = '' } = judge(scenario, timeOutage({ config: settings }).events());
+  const verdict = checks.find(({ name }) => name === 'write-outage')?.verdict;
+  const isEndless = expected === 'fail';
+  expect([verdict, 'endlessWait' in outages[0], remedy.includes('use_pg_rewind')]).toEqual([
+    expected,
+    isEndless,
+    isEndless,
+  ]);
+});
+
 it('no commit waits where a second standby is synchronous too', () => {
   const value = JSON.stringify({ leader: 'patroni1', sync_standby: 'patroni2,patroni3' });
   const builder = timeOutage({ config }).add({

@@ -1,20 +1,16 @@
 import { formatDuration } from '../../../core/units.js';
 import type { Analysis } from '../analysis.js';
-import { estimateRewindWaitMs, findReplyWaitMs } from '../../model/standby-reply.js';
-import { findSyncKey } from '../cluster/sync-key.js';
-import type { FailureMode } from '../../model/predictions.js';
+import { findReplyWaitMs } from '../../model/standby-reply.js';
 import type { Interval } from '../../../core/interval.js';
-import type { Timer } from './timers.js';
 
-/** The leader sends all its WAL to every standby before it stops. */
-const ORDERLY: readonly FailureMode[] = ['graceful', 'switchover', 'cut-from-dcs'];
+type Failover = Pick<Analysis, 'facts' | 'leadership' | 'milestones' | 'predictions'>;
 
 /** Returns the standby whose rewind the first commit on the new leader waited for, in strict synchronous mode. */
 export function findAwaitedRewind({
   facts,
   leadership,
   milestones,
-}: Analysis): { node: string; t: number } | undefined {
+}: Failover): { node: string; t: number } | undefined {
   const { T4, T8 } = milestones;
   if (!facts.config?.patroni.synchronousModeStrict || !T4 || !T8) return undefined;
   return facts.logs.find(
@@ -23,36 +19,30 @@ export function findAwaitedRewind({
 }
 
 /**
- * Whether the first commit can need a standby that is ahead of the new leader. Only the synchronous standby may be
- * promoted, and the last WAL of a dying leader can reach all but that one. With quorum commit, the one that is ahead wins.
+ * Returns how much of the wait for such a standby an outage had, and how much it was spared. Undefined if no commit can
+ * wait in this failover. `usualMs` is the length of the wait on an idle machine.
  */
-function canAwaitRewind({ facts, milestones, predictions, leadership }: Analysis): boolean {
-  const patroni = facts.config?.patroni;
-  if (!patroni?.synchronousModeStrict || patroni.quorumCommit || !leadership.change) return false;
-  if (!predictions || predictions.awaitsOldLeader || ORDERLY.includes(predictions.mode)) return false;
-  return (findSyncKey(facts, milestones.T0?.atMs ?? 0)?.standbys.length ?? 1) === 1;
-}
-
-/**
- * Adds the wait for such a standby to the timers of an outage, whether this run has met it or not. A router checks
- * meanwhile, so only the longer of the two counts.
- */
-export function addStandbyWait(timers: Timer[], { fromMs, toMs }: Interval, analysis: Analysis): Timer[] {
-  const { facts, milestones } = analysis;
-  const [rewind, promotedMs] = [findAwaitedRewind(analysis), milestones.T6?.atMs];
-  if (promotedMs === undefined || promotedMs < fromMs || promotedMs > toMs || !facts.config) return timers;
-  if (!rewind && !canAwaitRewind(analysis)) return timers;
-  const { patroni } = facts.config;
+export function findRewindWait(
+  { toMs }: Interval,
+  failover: Failover,
+  usualMs: number,
+): { used: Interval; unusedMs: number } | undefined {
+  const { facts, milestones, predictions } = failover;
+  const [rewind, promotion] = [findAwaitedRewind(failover), milestones.T6 ?? milestones.T4];
+  if (!promotion || !facts.config || !(rewind ?? predictions?.standbyAhead)) return undefined;
+  // The clock of an observer or a log can put either moment a little after the first commit.
+  const promotedMs = Math.min(promotion.atMs, toMs);
   const streams =
     rewind && facts.logs.find(({ tag, node, t }) => tag === 'streaming' && node === rewind.node && t > rewind.t);
-  // The log's clock can put the line a little after the first commit.
   const streamsMs = rewind ? Math.min(streams?.t ?? toMs, toMs) : promotedMs;
-  const repliedMs = streamsMs + findReplyWaitMs(streamsMs - promotedMs, patroni);
-  const endMs = Math.max(rewind ? repliedMs : 0, promotedMs + estimateRewindWaitMs(patroni));
-  const unusedMs = Math.max(0, endMs - toMs);
-  const wait = { of: "a standby's rewind", used: { fromMs: streamsMs, toMs: Math.min(endMs, toMs) }, unusedMs };
-  const shorten = (timer: Timer): Timer => ({ ...timer, unusedMs: Math.max(0, timer.unusedMs - unusedMs) });
-  return [...timers.map((timer) => (timer.isOfRouter && timer.used ? shorten(timer) : timer)), wait];
+  const repliedMs = streamsMs + findReplyWaitMs(streamsMs - promotedMs, facts.config.patroni);
+  const endMs = Math.max(rewind ? repliedMs : 0, promotedMs + usualMs);
+  return { used: { fromMs: streamsMs, toMs: Math.min(endMs, toMs) }, unusedMs: Math.max(0, endMs - toMs) };
+}
+
+/** Whether the load's outage ended by itself, but would not have if a standby had had to rewind. */
+export function lacksRewindAtWorst({ routeOutages: [load] }: Analysis): boolean {
+  return load.records.some(({ end, timers }) => !end && timers.some(({ isEndless }) => isEndless));
 }
 
 /** A sentence on that wait; empty if there was none. */

@@ -41,6 +41,7 @@ function listUnendedReads({ name, isOfLoad, facts }: RouteOutages, analysis: Ana
 /** Returns the worst case of the load's route; undefined if the run has measured just that. */
 export function findWorstCase({ routeOutages: [load] }: Analysis): Timings['worstCase'] {
   const [summary] = load.records.slice(0, 1).map(summarizeOutage);
-  if (!summary || summary.end !== undefined || summary.worstMs - summary.measuredMs < LEAST_UNUSED_MS) return undefined;
+  if (!summary || summary.end !== undefined || summary.endlessWait !== undefined) return undefined;
+  if (summary.worstMs - summary.measuredMs < LEAST_UNUSED_MS) return undefined;
   return { outageMs: summary.worstMs, of: nameUnusedTimers(summary) };
 }

@@ -9,7 +9,7 @@ type Edit = (builder: HistoryBuilder) => HistoryBuilder;
 
 /** The load's record in seconds: its floor, its measurement, and what each timer has left unused. */
 function measure(timing: Timing, edit: Edit = (builder) => builder) {
-  const [record] = judge(askWorstCase(600_000, timing), edit(timeOutage(timing)).events()).outages ?? [];
+  const [record] = judge(askWorstCase(600_000, timing), edit(timeOutage(timing)).events()).outages;
   const seconds = (ms = Number.NaN) => Math.round(ms / 100) / 10;
   const unused = record?.unused.map(({ of, ms }) => `${of} ${seconds(ms)}`);
   return {
@@ -72,6 +72,12 @@ describe('a dead leader', () => {
   ])("takes ZooKeeper's limit of 40 s as raised only if a key lasted longer: %i ms", (keyGone, key) => {
     const config = { patroni: { ttlMs: 60_000, loopWaitMs: 20_000 }, dcs: { isUnread: true } } as const;
     expect(measure({ dcs: 'zookeeper', keyGone, config }).unused?.[0]).toBe(key);
+  });
+
+  it.each([28_000, 21_000])('hangs at worst until HAProxy has dropped it, if its key lasted %i ms', (keyGone) => {
+    // inter + 9 checks that time out + 8 pauses, of 3 s each.
+    const haproxy = { fall: 9, timeoutCheckMs: 3000 };
+    expect(measure({ keyGone, config: { haproxy } }).worst).toBe(54);
   });
 
   it('leaves nothing unused where the fault did not cost it the key', () => {
@@ -188,12 +194,29 @@ describe('a synchronous standby', () => {
     ...more,
   });
 
-  it.each([19_500, 31_000, 39_000])('that is silent for %i ms costs its ttl and one cycle of the leader', (ms) => {
-    expect(measure(lose('pause', ms))).toMatchObject({ floor: 40, worst: 40 });
+  it.each([19_500, 31_000, 39_000])('that is silent for %i ms costs its key and one cycle of the leader', (ms) => {
+    expect(measure(lose('pause', ms))).toMatchObject({ floor: 40.5, worst: 40.5 });
   });
 
   it.each([2000, 9000])('that died, and was replaced after %i ms, costs one cycle of the leader', (ms) => {
     expect(measure(lose('kill', ms))).toMatchObject({ floor: 10, worst: 10 });
+  });
+
+  it.each([
+    ['patroni2', 10],
+    ['patroni3', 2],
+  ])('is known by the key sync, which names %s, whatever the target', (standby, worst) => {
+    const value = JSON.stringify({ leader: 'patroni1', sync_standby: standby });
+    const name: Edit = (builder) =>
+      builder.add({ kind: 'dcs-key', t: 700, unc: 0, src: 'etcd', key: 'sync', op: 'put', value });
+    const step = { fault: 'kill', target: 'commit-standby', hold: '60s' };
+    expect(measure(lose('kill', 2000, {}, { step }), name).worst).toBe(worst);
+  });
+
+  it.each([11_000, 19_500])('that a wal_sender_timeout of 10 s gave up after %i ms costs that and a cycle', (ms) => {
+    const timing = lose('pause', ms);
+    const scenario = askWorstCase(60_000, timing, { stack: { postgresql: { wal_sender_timeout: '10s' } } });
+    expect(judge(scenario, timeOutage(timing).events()).outages[0].worstMs).toBeCloseTo(20_000, -2);
   });
 
   it.each<[string, Timing, number]>([
@@ -214,7 +237,14 @@ describe('an outage from 10 s to 20 s, with a ttl of 20 s, a cycle of 1 s and ch
   /** patroni1 took the last write before it, and `first` the first one after it. */
   function list({ run = beginRun(), first = 'patroni2', ...parts }) {
     const outage = { ...span(10_000, 20_000), last: { node: 'patroni1' }, first: first && { node: first } };
-    return listTimers(outage, listFacts(run), { failovers: [], injections: [], leadership: {}, ...parts });
+    const analysis = { scenario: { stack: {} }, failovers: [], injections: [], leadership: {}, ...parts };
+    return listTimers(outage, listFacts(run), analysis).map(({ of, used, unusedMs, unknownMs, isOfRouter }) => ({
+      of,
+      used,
+      unusedMs,
+      unknownMs,
+      isOfRouter,
+    }));
   }
   const inject = (fault: string | object, ms: number, more = {}) => ({
     step: parseFault(typeof fault === 'string' ? { fault } : fault),
@@ -251,7 +281,10 @@ describe('an outage from 10 s to 20 s, with a ttl of 20 s, a cycle of 1 s and ch
   const failOver = (goneMs?: number, takenMs?: number, mode = 'gone', causedBy = inject('kill', 10_000)) => [
     {
       leadership: { causedBy, before: 'patroni1' },
-      milestones: { T3: goneMs && { atMs: goneMs }, T4: takenMs && { atMs: takenMs } },
+      milestones: {
+        T3: goneMs && { atMs: goneMs, uncertaintyMs: 0 },
+        T4: takenMs && { atMs: takenMs, uncertaintyMs: 0 },
+      },
       predictions: { mode, phases: { detection: { minMs: 0, maxMs: 0 } } },
     },
   ];
@@ -278,6 +311,16 @@ describe('an outage from 10 s to 20 s, with a ttl of 20 s, a cycle of 1 s and ch
   it('still waits for the key of a leader that has demoted itself', () => {
     const run = beginRun().log(10_500, 'patroni1', 'demoting');
     expect(list({ run, failovers: failOver(18_000) })).toEqual([{ ...key, unusedMs: 0 }]);
+  });
+
+  it.each([
+    ['the key was taken within the outage', 18_000, 21_050],
+    ['the replicas waited for the dead leader', 18_000, 19_950],
+  ])('allows for the uncertainty of a stamp by which %s', (_what, goneMs, takenMs) => {
+    const failovers = failOver(goneMs, takenMs);
+    const exact = list({ failovers }).length;
+    failovers[0].milestones.T4.uncertaintyMs = 88;
+    expect([exact < 2, list({ failovers }).length]).toEqual([true, 2]);
   });
 
   it.each([
@@ -348,7 +391,7 @@ describe('an outage from 10 s to 20 s, with a ttl of 20 s, a cycle of 1 s and ch
     inject({ fault, target }, 10_000, { node: 'patroni2', ...more });
 
   it.each([
-    ['a silent standby', [hit('pause')], [{ used: span(10_000, 20_000), unusedMs: 1000 }]],
+    ['a silent standby', [hit('pause')], [{ used: span(10_000, 20_000) }, { unusedMs: 1000 }]],
     ['a dead one, beside another fault', [hit('kill'), hit('stop')], [{ used: span(10_000, 11_000), unusedMs: 0 }]],
     ['a dead replica', [hit('kill', {}, 'any-replica'), hit('kill', { step: null })], []],
     ['a silent leader or DCS', [hit('pause', { node: 'patroni1' }), hit('pause', { node: 'etcd1' })], []],

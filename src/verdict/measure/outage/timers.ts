@@ -5,29 +5,29 @@ import { faultOf, traitsOf } from '../../../scenario/faults/registry.js';
 import { findPart } from '../../../scenario/faults/selectors.js';
 import { silencesStandby } from '../../../scenario/file/worst-case.js';
 import type { Analysis } from '../analysis.js';
-import { findRenewalMs } from '../../model/lease.js';
+import type { TimerInput } from '../../model/bound.js';
+import type { Term } from '../../model/terms.js';
+import { CRASHES, createTerm, KEY_EXPIRES, type TimerName } from '../../model/timers.js';
+import { findSenderTimeoutMs } from '../cluster/configuration.js';
+import { findSyncKey } from '../cluster/sync-key.js';
 import type { Facts } from '../events/facts.js';
-import type { Injection } from '../events/injections.js';
+import { hitsDcsLeader, type Injection } from '../events/injections.js';
 import type { FailoverFacts } from '../failover/failovers.js';
 import { isForced } from '../failover/forced.js';
+import type { Milestone } from '../results.js';
 import { routesAt } from '../failover/milestones.js';
-import type { FailureMode } from '../../model/predictions.js';
-import { MEMBER_TIMEOUT_MS } from '../harness/delay.js';
 import { durationOf, type Interval } from '../../../core/interval.js';
 import type { Outage } from './outage.js';
+import { findRewindWait } from './standby-rewind.js';
 
-/** A timer that writes had to wait for. It takes as long on any machine. */
-export interface Timer {
-  /** As a noun: "HAProxy's checks". */
-  of: string;
+/** A timer of model/timers.ts, as it ran in one outage. It takes as long on any machine. */
+export interface Timer extends Term {
   /** The part of the outage in which it ran. */
   used?: Interval;
   /** How much longer it would have run at its worst timing. */
   unusedMs: number;
   /** The run does not show when it ended, so up to this much more may be unused. */
   unknownMs?: number;
-  /** A client that connects to the nodes themselves does not wait for it. */
-  isOfRouter?: true;
 }
 
 /** One outage, with the facts of its route. */
@@ -36,34 +36,63 @@ interface Seen {
   facts: Facts;
   config: EffectiveConfig;
   outage: Outage<Write>;
+  input: TimerInput;
 }
 
 /** An observer may see an event this long before or after the load has felt it. */
 const SEEN_APART_MS = 1000;
-/** The leader stops renewing its key, and does not give it up. */
-const KEY_EXPIRES: readonly FailureMode[] = ['gone', 'isolated', 'frozen', 'orphaned', 'cut-from-dcs'];
-const CRASHES: readonly FailureMode[] = ['crash-in-place', 'crash-failover', 'crash-unstartable'];
+/** A kill of these closes a standby's connection to the leader. */
+const ENDS_RECEIVER = ['container', 'postmaster'];
 /** What a node logs once Patroni has noticed that PostgreSQL has crashed. */
 const NOTICED_CRASH: readonly LogTag[] = ['holdup', 'crash-recovery', 'demoting'];
 
 /** Returns the timers of one outage of a route. `facts` are those of that route. */
 export function listTimers(outage: Outage<Write>, facts: Facts, analysis: Analysis): Timer[] {
-  const { config } = facts;
+  const { config, start } = facts;
   if (!config) return [];
-  const seen = { analysis, facts, config, outage };
+  // What the user's unread DCS may add is a doubt of its own.
+  const { isUnread: _isUnread, ...known } = config.dcs ?? {};
+  const input: TimerInput = {
+    config: { ...config, dcs: known },
+    dcs: recordedDcs(start?.nodes),
+    patroniVersion: start?.versions.patroni,
+    mode: 'gone',
+  };
+  const seen = { analysis, facts, config, outage, input };
+  const within = ({ predictions }: Pick<FailoverFacts, 'predictions'>): Seen => {
+    const { mode = 'gone', dcsLeaderLostMs, isFrozen, standbyAhead } = predictions ?? {};
+    return { ...seen, input: { ...input, mode, dcsLeaderLostMs, isFrozen, standbyAhead } };
+  };
   const cut = measureSparedLoad(seen);
-  const failovers = analysis.failovers.filter(
-    (one) => isForced(one) && isInside((one.milestones.T4 ?? one.milestones.T3)?.atMs, outage),
-  );
+  const failovers = analysis.failovers.filter(({ milestones: { T3, T4 = T3 } }) => isStampInside(T4, outage));
+  const forced = failovers.filter(isForced);
   const all = [
     cut,
-    ...failovers.flatMap((one) => [...measureKey(seen, one, cut !== undefined), ...measureElection(seen, one)]),
+    ...forced.flatMap((one) => [
+      ...measureKey(within(one), one, cut !== undefined),
+      ...measureElection(within(one), one),
+      measureLeaderDrop(within(one), one, cut !== undefined),
+    ]),
     measureUnseenKey(seen),
-    ...[analysis, ...failovers].flatMap((one, index) => measureCrashNotice(seen, one, index === 0) ?? []),
+    ...[analysis, ...forced].flatMap((one, index) => measureCrashNotice(within(one), one, index === 0) ?? []),
     ...measureRouter(seen),
-    measureStandby(seen),
+    ...failovers.map((one) => measureRewind(within(one), one)),
+    ...measureStandby(seen),
   ];
   return all.filter((timer) => timer !== undefined);
+}
+
+/** Returns a timer that has run from `fromMs` until `toMs`, or until it was over. */
+function measure(name: TimerName, { input }: Seen, fromMs: number, toMs: number): Timer & { used: Interval } {
+  const term = createTerm(name, input);
+  const longestMs = term.longestMs(input.config);
+  const usedMs = clamp(toMs - fromMs, longestMs);
+  return { ...term, used: { fromMs, toMs: fromMs + usedMs }, unusedMs: longestMs - usedMs };
+}
+
+/** A stamp is inside if it may be, by its uncertainty. */
+function isStampInside(stamp: Milestone | undefined, { fromMs, toMs }: Interval): boolean {
+  return isInside(stamp?.atMs, { fromMs, toMs: toMs + (stamp?.uncertaintyMs ?? 0) });
 }
 
 function isInside(ms: number | undefined, { fromMs, toMs }: Interval): boolean {
@@ -92,22 +121,33 @@ function measureSparedLoad({ analysis, outage: { fromMs, toMs, last, first } }: 
       (healing?.t ?? Infinity) > toMs,
   );
   if (!cut?.effective) return undefined;
-  return { of: 'the cut', unusedMs: Math.max(0, fromMs - cut.effective.t) };
+  // That time is a part of the leader key's, so it adds nothing to the sum of the terms.
+  const term = { name: 'cut', of: 'the cut', phase: 'detection', settings: [], longestMs: () => 0 } as const;
+  return { ...term, unusedMs: Math.max(0, fromMs - cut.effective.t) };
 }
 
 /** At worst, the fault comes just after the leader has renewed its key, and the DCS looks for expired keys late. */
 function measureKey(seen: Seen, failover: FailoverFacts, countsFromFault: boolean): Timer[] {
-  const { facts, config, outage } = seen;
+  const { facts, config, outage, input } = seen;
   const { leadership, milestones, predictions } = failover;
   const [cause, goneMs] = [leadership.causedBy, milestones.T3?.atMs];
   if (!cause || goneMs === undefined || !predictions || !KEY_EXPIRES.includes(predictions.mode)) return [];
   const struckMs = findStruckMs(cause, outage);
-  const usedMs = goneMs - struckMs;
-  const { timing } = recordedDcs(facts.start?.nodes).model;
-  const renewedMs = findRenewalMs(timing, omitUnread(config), predictions.dcsLeaderLostMs);
-  const lifetimeMs = renewedMs + findLifetimeMs(seen, usedMs - renewedMs);
-  const of = renewedMs > 0 ? "the DCS's election" : 'the leader key';
-  const key = { of, used: { fromMs: struckMs, toMs: struckMs + Math.min(usedMs, lifetimeMs) } };
+  const election = measure('dcs-election', seen, struckMs, goneMs);
+  const ofKnown = measure('leader-key', seen, election.used.toMs, goneMs);
+  // A limit that the user may have raised counts until the run has exceeded it.
+  const isRaised = ofKnown.used.toMs < goneMs;
+  const key = isRaised
+    ? measure('leader-key', { ...seen, input: { ...input, config } }, election.used.toMs, goneMs)
+    : ofKnown;
+  // The run does not show when the election ended.
+  const leave = (unusedMs: number): Timer[] =>
+    election.longestMs(input.config) > 0
+      ? [
+          { ...election, unusedMs },
+          { ...key, unusedMs: 0 },
+        ]
+      : [{ ...key, unusedMs }];
   // Patroni's demotion and the watchdog count from the last renewal too, so the moment of the fault changes nothing.
   const hasStoppedItself = facts.logs.some(
     ({ node, tag, t }) =>
@@ -118,63 +158,63 @@ function measureKey(seen: Seen, failover: FailoverFacts, countsFromFault: boolea
   );
   // A health check ends a session of Consul whatever its ttl.
   const endsSooner = config.dcs?.sessionCheck !== undefined || config.dcs?.removesServers === true;
-  if (endsSooner || (hasStoppedItself && !countsFromFault)) return [{ ...key, unusedMs: 0 }];
-  return [{ ...key, unusedMs: Math.max(0, lifetimeMs - usedMs) }, ...measureDrop(seen, failover)];
-}
-
-/** What the user's unread DCS may add is a doubt of its own. */
-function omitUnread({ dcs }: EffectiveConfig): EffectiveConfig['dcs'] {
-  const { isUnread: _isUnread, ...known } = dcs ?? {};
-  return known;
-}
-
-/** The longest that the DCS keeps a key. A limit that the user may have raised counts until the run has exceeded it. */
-function findLifetimeMs({ facts, config }: Seen, usedMs: number): number {
-  const { timing } = recordedDcs(facts.start?.nodes).model;
-  const usualMs = timing.expiry(config.patroni, omitUnread(config)).maxMs;
-  return usedMs <= usualMs ? usualMs : timing.expiry(config.patroni, config.dcs).maxMs;
+  if (endsSooner) return leave(0);
+  if (!hasStoppedItself || countsFromFault)
+    return [...leave(election.unusedMs + key.unusedMs), ...measureDrop(seen, failover)];
+  return input.mode === 'gone' ? leave(0) : [...leave(0), { ...createTerm('demotion', input), unusedMs: 0 }];
 }
 
 /** Without its Patroni, a leader takes writes until the router drops it. At worst, the router's check comes at once. */
-function measureDrop({ config, outage }: Seen, { leadership, predictions }: FailoverFacts): Timer[] {
-  const mode = predictions?.mode;
+function measureDrop({ config, outage, input }: Seen, { leadership }: FailoverFacts): Timer[] {
+  const { mode } = input;
   const router = routerModelOf(config);
   const polling = router.polling?.(config);
   if (!polling || !router.endsSessions || !leadership.causedBy || (mode !== 'frozen' && mode !== 'orphaned')) return [];
   const { minMs, maxMs } = router.untilGivenUp(config, mode === 'frozen' ? 'silent' : 'refused');
   const servedMs = outage.fromMs - findStruckMs(leadership.causedBy, outage);
-  return [{ of: `${polling.title}'s checks`, unusedMs: clamp(servedMs - minMs, maxMs - minMs), isOfRouter: true }];
+  return [{ ...createTerm('router-gives-up', input), unusedMs: clamp(servedMs - minMs, maxMs - minMs) }];
+}
+
+/** Our kill resets the leader's sessions. A host that really dies is silent, and they hang until the router drops it. */
+function measureLeaderDrop({ outage, input }: Seen, { leadership }: FailoverFacts, isCut: boolean): Timer | undefined {
+  const term = createTerm('leader-drop', input);
+  const unusedMs = term.longestMs(input.config) - durationOf(outage);
+  if (unusedMs <= 0 || input.mode === 'frozen' || !leadership.causedBy) return undefined;
+  const stopsAtFault = isCut || outage.fromMs - findStruckMs(leadership.causedBy, outage) <= SEEN_APART_MS;
+  return stopsAtFault ? { ...term, unusedMs } : undefined;
 }
 
 /** Without a view of the DCS, only the change of the node shows a failover, and not when the key expired. */
-function measureUnseenKey({ analysis, facts, config, outage: { last, first } }: Seen): Timer | undefined {
+function measureUnseenKey({ analysis, facts, config, input, outage: { last, first } }: Seen): Timer | undefined {
   const { causedBy } = analysis.leadership;
   const mode = causedBy?.step && traitsOf(causedBy.step).failureMode(config.patroni);
   const hasMoved = first !== null && first.node !== last.node && causedBy?.node === last.node;
   if (facts.leaderKeys.some(({ op }) => op === 'delete') || analysis.failovers.length > 0) return undefined;
   if (!hasMoved || !mode || !KEY_EXPIRES.includes(mode)) return undefined;
-  return { of: 'the leader key', unusedMs: 0, unknownMs: config.patroni.loopWaitMs };
+  return { ...createTerm('leader-key', input), unusedMs: 0, unknownMs: config.patroni.loopWaitMs };
 }
 
 /** The replicas notice the free key, and then wait for a silent leader's answer. */
-function measureElection({ facts, config }: Seen, { milestones: { T3, T4 }, predictions }: FailoverFacts): Timer[] {
-  if (!T3 || !T4 || !predictions) return [];
-  const hasExpired = KEY_EXPIRES.includes(predictions.mode);
-  const electionMs = T4.atMs - T3.atMs;
-  const askedMs = hasExpired && electionMs >= MEMBER_TIMEOUT_MS ? MEMBER_TIMEOUT_MS : 0;
-  const { timing } = recordedDcs(facts.start?.nodes).model;
-  const noticeMs = timing.notice(config.patroni.loopWaitMs, hasExpired, facts.start?.versions.patroni).maxMs;
-  const sleptMs = Math.min(noticeMs, electionMs - askedMs);
-  const used = { fromMs: T3.atMs, toMs: T3.atMs + sleptMs + askedMs };
-  return [{ of: "the replicas' HA loop", used, unusedMs: noticeMs - sleptMs }];
+function measureElection(seen: Seen, { milestones: { T3, T4 } }: FailoverFacts): Timer[] {
+  if (!T3 || !T4) return [];
+  const question = measure('dead-peer', seen, T3.atMs, T4.atMs);
+  const hasAsked = KEY_EXPIRES.includes(seen.input.mode) && question.unusedMs <= T3.uncertaintyMs + T4.uncertaintyMs;
+  const askedMs = T4.atMs - (hasAsked ? durationOf(question.used) : 0);
+  const loop = measure('replica-loop', seen, T3.atMs, askedMs);
+  // A named candidate does not back off.
+  const backoff = seen.input.mode === 'switchover' ? [] : [measure('race-backoff', seen, loop.used.toMs, askedMs)];
+  const awakeMs = (backoff[0] ?? loop).used.toMs;
+  const asked = hasAsked ? [{ ...measure('dead-peer', seen, awakeMs, T4.atMs), unusedMs: 0 }] : [];
+  return [loop, ...backoff, ...asked].filter(({ longestMs }) => longestMs(seen.config) > 0);
 }
 
 /** Patroni notices a crash of PostgreSQL in its next cycle. */
 function measureCrashNotice(
-  { facts, config, outage }: Seen,
+  seen: Seen,
   { leadership: { causedBy }, milestones, predictions }: Omit<FailoverFacts, 'outage' | 'phases'>,
   isInPlace: boolean,
 ): Timer | undefined {
+  const { facts, outage } = seen;
   const mode = predictions?.mode;
   if (!causedBy || !mode || !CRASHES.includes(mode) || isInPlace !== (mode === 'crash-in-place')) return undefined;
   const struckMs = findStruckMs(causedBy, outage);
@@ -183,17 +223,12 @@ function measureCrashNotice(
     ({ node, tag, t }) => node === causedBy.node && t > struckMs && NOTICED_CRASH.includes(tag),
   );
   const noticedMs = Math.min(line?.t ?? Infinity, milestones.T3?.atMs ?? Infinity, outage.toMs);
-  const { loopWaitMs } = config.patroni;
-  const usedMs = clamp(noticedMs - struckMs, loopWaitMs);
-  return {
-    of: "the leader's HA loop",
-    used: { fromMs: struckMs, toMs: struckMs + usedMs },
-    unusedMs: loopWaitMs - usedMs,
-  };
+  return measure('leader-loop', seen, struckMs, noticedMs);
 }
 
 /** A router that polls finds a node at its next check, which may have been just over when the node became ready. */
-function measureRouter({ facts, config, outage }: Seen): Timer[] {
+function measureRouter(seen: Seen): Timer[] {
+  const { facts, config, outage } = seen;
   const { fromMs, toMs, first } = outage;
   const router = routerModelOf(config);
   const [node, polling] = [first?.node, router.polling?.(config)];
@@ -213,43 +248,50 @@ function measureRouter({ facts, config, outage }: Seen): Timer[] {
   // The check follows the leader key, which comes before the promotion.
   const readyMs = Math.min(taken?.t ?? writableMs, toMs);
   const routedMs = Math.min(Math.max(admitted?.t ?? toMs, writableMs), toMs);
-  const latestMs = readyMs + polling.intervalMs + polling.confirmMs;
-  const checks: Timer = {
-    of: `${polling.title}'s checks`,
-    used: { fromMs: readyMs, toMs: Math.min(routedMs, latestMs) },
-    unusedMs: clamp(latestMs - routedMs, polling.intervalMs),
-    isOfRouter: true,
-  };
-  const { retryMs } = polling;
-  if (retryMs === undefined) return [checks];
-  const used = { fromMs: routedMs, toMs: Math.min(toMs, routedMs + retryMs) };
-  return [checks, { of: "PgBouncer's next attempt", used, unusedMs: retryMs - durationOf(used), isOfRouter: true }];
+  const ran = measure('router-checks', seen, readyMs, routedMs);
+  const checks = { ...ran, unusedMs: Math.min(ran.unusedMs, polling.intervalMs) };
+  return polling.retryMs === undefined ? [checks] : [checks, measure('pooler-retry', seen, routedMs, toMs)];
+}
+
+/** In strict mode, the wait for a standby that has to rewind counts whether this run has met it or not. */
+function measureRewind({ facts, outage, input }: Seen, failover: FailoverFacts): Timer | undefined {
+  const term = createTerm('standby-rewind', input);
+  const wait = findRewindWait(outage, { ...failover, facts }, term.longestMs(input.config));
+  return wait && { ...term, ...wait };
 }
 
 /** The leader names another synchronous standby in its next cycle; for a silent one, only once its key has expired. */
-function measureStandby({ analysis, facts, config: { patroni }, outage }: Seen): Timer | undefined {
+function measureStandby(seen: Seen): Timer[] {
+  const { analysis, facts, config, outage } = seen;
   const { fromMs, toMs, last, first } = outage;
-  if (!patroni.synchronousMode || first?.node !== last.node) return undefined;
-  const lost = analysis.injections.filter(
-    ({ node, beganMs, healing }) =>
-      node !== last.node && facts.patroniNodes.includes(node) && beganMs < toMs && (healing?.t ?? Infinity) > toMs,
+  const { synchronousMode, loopWaitMs, quorumCommit } = config.patroni;
+  if (!synchronousMode || first?.node !== last.node) return [];
+  const inForce = analysis.injections.filter(
+    ({ beganMs, healing }) => beganMs < toMs && (healing?.t ?? Infinity) > toMs,
   );
-  const { ttlMs, loopWaitMs, quorumCommit } = patroni;
-  const lengthMs = durationOf(outage);
-  const waitFor = (mostMs: number): Timer => ({
-    of: "the leader's HA loop",
-    used: { fromMs, toMs: Math.min(toMs, fromMs + mostMs) },
-    unusedMs: Math.max(0, mostMs - lengthMs),
-  });
-  if (lengthMs > loopWaitMs && lost.some(({ step }) => step && silencesStandby(step))) {
-    // A short wal_sender_timeout ends the wait before the key does, at a moment that the run does not show.
-    const awaitedKey = lengthMs >= ttlMs - loopWaitMs - SEEN_APART_MS;
-    return waitFor((awaitedKey ? ttlMs : lengthMs) + loopWaitMs);
-  }
+  const lost = inForce.filter(({ node }) => node !== last.node && facts.patroniNodes.includes(node));
+  if (durationOf(outage) > loopWaitMs && lost.some(({ step }) => step && silencesStandby(step)))
+    return measureSilentStandby(seen, inForce.findLast(hitsDcsLeader));
   const hasDied = (one: Injection): boolean =>
     one.step !== null &&
-    findPart(one.step.target) === 'sync-standby' &&
-    traitsOf(one.step).killsOnce === 'container' &&
+    (findPart(one.step.target) === 'sync-standby' ||
+      findSyncKey(facts, one.beganMs)?.standbys.includes(one.node) === true) &&
+    ENDS_RECEIVER.includes(traitsOf(one.step).killsOnce ?? '') &&
     Math.abs(findStruckMs(one, outage) - fromMs) <= SEEN_APART_MS;
-  return !quorumCommit && lost.some(hasDied) ? waitFor(loopWaitMs) : undefined;
+  return !quorumCommit && lost.some(hasDied) ? [measure('leader-loop', seen, fromMs, toMs)] : [];
+}
+
+/** `ofDcs`: the fault that has taken the leader of the DCS along. */
+function measureSilentStandby(seen: Seen, ofDcs: Injection | undefined): Timer[] {
+  const { analysis, config, outage } = seen;
+  const { ttlMs, loopWaitMs } = config.patroni;
+  const lengthMs = durationOf(outage);
+  const setMs = findSenderTimeoutMs(analysis.scenario.stack);
+  // Where wal_sender_timeout is not known, only a wait that ends before any key can expire shows a short one.
+  const awaitedKey = lengthMs >= ttlMs - loopWaitMs - SEEN_APART_MS;
+  const senderTimeoutMs = awaitedKey || (setMs ?? Infinity) <= ttlMs ? setMs : lengthMs;
+  const dcsLeaderLostMs = ofDcs?.effective ? ofDcs.effective.t - outage.fromMs : undefined;
+  const own = { ...seen, input: { ...seen.input, senderTimeoutMs, dcsLeaderLostMs } };
+  const key = measure('standby-key', own, outage.fromMs, outage.toMs);
+  return [key, measure('leader-loop', own, key.used.toMs, outage.toMs)];
 }
