@@ -14,7 +14,7 @@ interface Ending {
   /** What ended it early. */
   failure?: ChaosError | null;
   /** The command line that goes on after a failure. */
-  resume?: string;
+  resume?: string | undefined;
   /** What `--json` prints. */
   document: unknown;
   summary: (screen: SummaryScreen) => string;

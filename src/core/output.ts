@@ -1,5 +1,5 @@
-import { createWriteStream, writeFileSync } from 'node:fs';
-import { rename, writeFile } from 'node:fs/promises';
+import { createWriteStream, existsSync, writeFileSync } from 'node:fs';
+import { rename, rm, writeFile } from 'node:fs/promises';
 import { finished } from 'node:stream/promises';
 import { EnvironmentError, messageOf } from './errors.js';
 import { escapeReordering } from './reordering.js';
@@ -30,7 +30,13 @@ export function write(file: string, text: string): Promise<void> {
 export async function writeWhole(path: string, text: string | Buffer): Promise<void> {
   const fresh = `${path}.${process.pid}`;
   const masked = typeof text === 'string' ? maskOutgoing(text) : encodeLossless(hideKnown(decodeLossless(text)));
-  await orRefuse(path, () => writeFile(fresh, masked).then(() => rename(fresh, path)));
+  try {
+    await orRefuse(path, () => writeFile(fresh, masked).then(() => rename(fresh, path)));
+  } catch (error) {
+    // A full disk leaves an empty file.
+    if (existsSync(fresh)) await rm(fresh);
+    throw error;
+  }
 }
 
 /** Adds whole lines to a file at once. @throws EnvironmentError `REPORT_WRITE` */

@@ -41,9 +41,13 @@ export function watchLoopDelay(
   histogram.enable();
   // The histogram holds whole intervals between two samples. What exceeds the resolution is the delay.
   const late = (ns: number) => Math.max(0, ns / 1e6 - resolutionMs);
+  let takenMs = clock.now();
   const end = reportDelay(thread, clock, record, () => {
-    const delay = { maxMs: late(histogram.max), p99Ms: late(histogram.percentile(99)) };
+    // A reset also drops the interval that is under way, however long it gets. This timer is then late itself.
+    const ownMs = clock.now() - takenMs - PERIOD_MS;
+    const delay = { maxMs: Math.max(late(histogram.max), ownMs), p99Ms: late(histogram.percentile(99)) };
     histogram.reset();
+    takenMs = clock.now();
     return delay;
   });
   return () => {

@@ -50,6 +50,7 @@ import { areWritesDown, awaitAnswers, findMeasuredUntilMs, outlastOutage, outlas
 import { createAimer } from './steps/aim.js';
 import { VerdictFollower } from './steps/follow-verdict.js';
 import { maskScenario } from '../scenario/file/mask.js';
+import { awaitLateOutage } from './load/late-outage.js';
 
 /** A route without an acknowledged write for this long is down, even under the slowest load. */
 const SILENT_MS = 3000;
@@ -91,9 +92,10 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const failure = weighNoCluster(ended, result.verdict);
   if (failure) failure.message = recorder.mask.maskMessage(failure.message);
   // A full disk must not hide the verdict.
-  const unwritten = await writeReports(directory, result, recorder.events, options.reproduce)
-    .then(() => directory.markLatest())
-    .then(() => null, asChaosError);
+  const unwritten = await writeReports(directory, result, recorder.events, options.reproduce).then(
+    () => null,
+    asChaosError,
+  );
   const kept = options.keep && run.cluster && { keptCluster: run.cluster };
   return { result, events: recorder.events, directory: directory.path, failure: failure ?? unwritten, ...kept };
 }
@@ -241,14 +243,19 @@ class Run implements RunState {
 
     this.enter('recover');
     await actions.heal('all');
-    const isWhole = await awaitRecovered();
+    let isWhole = await awaitRecovered();
+    const wholeMs = clock.now();
     const hasReplica = context.stuckNode() === null || Object.keys(targets.direct).length > 2;
     if (isWhole && hasReplica && hasUsersProxy(scenario.stack)) await awaitReads(readBefore, this.view, context);
     await awaitRoutes(safeRoutes(scenario.stack, cluster.topology), this.view, 'routes', context);
     await sleep(scenario.after.ms, this.signal);
+    if (isWhole && (await awaitLateOutage(scenario, patient, wholeMs))) isWhole = await awaitRecovered();
     if (isWhole) await awaitAnswers(scenario, patient);
     await readNewLeader?.();
+    const settledMs = clock.now();
     for (const part of parts) await part.beforeDrain?.(loaded);
+    // The clients may have taken long to stop.
+    if (isWhole && (await awaitLateOutage(scenario, patient, settledMs))) isWhole = await awaitRecovered();
 
     this.enter('drain');
     await workload.drain();

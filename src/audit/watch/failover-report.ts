@@ -36,7 +36,6 @@ export async function reportFailover(seen: readonly NewEvent[], options: Options
   };
   const worker = startWorker('report-worker', import.meta.url, { workerData: request });
   const [answer] = (await once(worker, 'message')) as [ReportAnswer];
-  directory.markLatest();
   return { ...answer, path: directory.path };
 }
 

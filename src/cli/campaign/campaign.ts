@@ -18,6 +18,7 @@ import { parseRequest } from '../../commands/request/request.js';
 import { isSeriesDirectory } from '../../commands/campaign/series.js';
 import { announceLength, listOptionsToRepeat, makeReporter } from './progress.js';
 import { seriesCommand } from './series.js';
+import { lacksCluster } from '../../commands/campaign/round.js';
 
 /**
  * Repeats a scenario and reports the distribution. All checks come before the first stack.
@@ -53,7 +54,9 @@ export async function campaignCommand(
     {
       exitCode: exitCodeOfVerdict(result),
       failure,
-      resume: resumeCommand('campaign', directory, listOptionsToRepeat(target?.options, options)),
+      resume: lacksCluster(result)
+        ? undefined
+        : resumeCommand('campaign', directory, listOptionsToRepeat(target?.options, options)),
       document: result,
       summary: (screen) => renderCampaignSummary(result, { ...screen, directory }),
     },

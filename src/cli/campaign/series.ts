@@ -16,6 +16,7 @@ import { interruptible } from '../interrupt.js';
 import { log } from '../run/run-progress.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { announceLength, listOptionsToRepeat, makeReporter } from './progress.js';
+import { lacksCluster } from '../../commands/campaign/round.js';
 
 /** Runs a campaign for each of several scenarios, or those of a directory, and reports them on one page. */
 export async function seriesCommand(
@@ -52,7 +53,9 @@ export async function seriesCommand(
     {
       exitCode: exitCodeOfVerdict(result),
       failure,
-      resume: resumeCommand('campaign', directory, listOptionsToRepeat(undefined, options)),
+      resume: result.campaigns.some(lacksCluster)
+        ? undefined
+        : resumeCommand('campaign', directory, listOptionsToRepeat(undefined, options)),
       document: result,
       summary: (screen) => renderSeriesSummary(result, { ...screen, directory }),
     },

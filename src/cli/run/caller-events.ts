@@ -5,12 +5,13 @@ import type { Job, JobListener } from '../../run/jobs/job.js';
 import { fileOfScenario } from '../../scenario/file/files.js';
 import { spareLoad } from '../../scenario/file/load.js';
 import { exitCodeOf } from '../exit-code.js';
+import { findReport } from '../../run/output/directory.js';
 
 /** The lines of `run --events`. Their names and fields are a contract: docs/guides/other-languages.md. */
 export type CallerEvent =
   | { event: 'fault'; fault: string; node: string }
   | { event: 'recovered' }
-  | { event: 'end'; verdict: string; exitCode: number; headline: string; cause: string | null; report: string };
+  | { event: 'end'; verdict: string; exitCode: number; headline: string; cause: string | null; report: string | null };
 
 type Emit = (event: CallerEvent) => void;
 
@@ -65,7 +66,7 @@ export function addCallerEvents(listener: JobListener<Job>, emit: Emit = printEv
     onEnd: async (job, outcome) => {
       await listener.onEnd(job, outcome);
       const { verdict, headline, cause } = outcome.result;
-      const report = resolve(outcome.directory, 'report.html');
+      const report = findReport(resolve(outcome.directory)) ?? null;
       emit({ event: 'end', verdict, exitCode: exitCodeOf([outcome]), headline, cause, report });
     },
   };

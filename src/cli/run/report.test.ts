@@ -8,6 +8,8 @@ import { writeOverview } from '../../run/jobs/overview.js';
 import { renderJson } from '../../verdict/report/json.js';
 import { exampleRun, failingRun } from '../../verdict/report/testing/example.js';
 import { commonFolder, reportCommand } from './report.js';
+import { createRunDirectory } from '../../run/output/directory.js';
+import { replayCommand } from './replay.js';
 
 let root = '';
 beforeEach(() => (root = mkdtempSync(join(tmpdir(), 'report-'))));
@@ -113,4 +115,36 @@ it('the common folder of folders is the deepest that has them all', () => {
   expect(commonFolder(['/a/b', '/a/b/two'])).toBe('/a/b');
   expect(commonFolder(['/a/b'])).toBe('/a/b');
   expect(commonFolder(['/a', '/b'])).toBe('/');
+});
+
+describe('a run that was killed in its bring-up', () => {
+  function kill(startedAt: string, runJson?: string): string {
+    const directory = createRunDirectory(root, 'leader-kill', 1, new Date(startedAt));
+    writeFileSync(
+      directory.file('history.ndjson'),
+      '{"id":1,"kind":"phase","t":1,"unc":0,"src":"runner","phase":"bring-up"}\n',
+    );
+    writeFileSync(
+      directory.file('scenario.yaml'),
+      'name: leader-kill\ntitle: Killed\nstack: { profile: fast }\nsteps: []\nexpect: { leader: any, writeOutage: any }\n',
+    );
+    if (runJson !== undefined) writeFileSync(directory.file('run.json'), runJson);
+    return directory.path;
+  }
+
+  it.each([
+    ['does not count if it is older than a pass', '2025-01-01', undefined, 0],
+    ['does not either with an empty run.json', '2025-01-01', '', 0],
+    ['is undecided if it is the newest', '2026-01-01', undefined, 2],
+  ])('%s', async (_what, startedAt, runJson, exitCode) => {
+    makeRun('leader-kill/20251103T091422Z-42');
+    kill(startedAt, runJson);
+    expect(await reportCommand([root], {})).toMatchObject({ exitCode });
+  });
+
+  it('is where `latest` leads, and its result names no report that is not there', async () => {
+    kill('2026-01-01');
+    const { exitCode, stdout } = await replayCommand(join(root, 'leader-kill', 'latest'));
+    expect([exitCode, stdout.includes('report.html')]).toEqual([2, false]);
+  });
 });

@@ -22,6 +22,7 @@ import { log, logWhatFilesSay, progressOf } from './run-progress.js';
 import { terminalWidth, useColor } from './screen.js';
 import { summaryOptions } from './summary-options.js';
 import { resolveChoices } from '../../commands/request/choices.js';
+import { findReport } from '../../run/output/directory.js';
 
 export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selection, 'names'>> {
   out: string;
@@ -62,7 +63,7 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   const results = done.map(({ result, directory }) => ({
     ...result,
     directory: resolve(directory),
-    report: resolve(directory, 'report.html'),
+    report: findReport(resolve(directory)) ?? null,
   }));
   const index = done.length > 1 ? [`index  ${join(shownPath(options.out), 'index.html')}\n`] : [];
   const summaries = done.map(({ summary }) => summary).filter((summary) => summary !== '');

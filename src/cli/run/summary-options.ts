@@ -5,6 +5,7 @@ import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { SummaryOptions } from '../../verdict/report/summary.js';
 import { commandsOf } from '../../run/output/reproduce.js';
 import { terminalWidth, useColor } from './screen.js';
+import { findReport } from '../../run/output/directory.js';
 
 /**
  * Options for a run's summary on this process's stdout. `file` is the scenario's file, by default the run's copy;
@@ -21,6 +22,7 @@ export async function summaryOptions(
     width: terminalWidth(stdout),
     color: useColor(stdout),
     runDir: shownPath(directory),
+    lacksReport: findReport(directory) === undefined,
     packageFolder: locatePackage(),
     ...(await commandsOf({ ...result, chosenRoutes }, file)),
   };

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { analyse } from './analyse.js';
 import { campaignByHand, cellByHand, matrixByHand, roundByHand, roundsAround } from './testing/example.js';
+import type { Round } from './campaign.js';
 
 const twelve = () => Array.from({ length: 12 }, (_, index) => roundByHand(index + 1, 22_000 + index * 100));
 
@@ -84,4 +85,28 @@ describe('which setting buys what', () => {
     const [effect] = analyse(campaignByHand(cells, { matrix: { ttl: ['20', '30'] } })).effects;
     expect(effect?.sentence).toBe('ttl 30 instead of 20: not compared (0 rounds against 0).');
   });
+});
+
+describe('a campaign whose round ended before its fault', () => {
+  const early = { writeOutageMs: null, writeOutages: null, leftOut: 'It ended.', cause: 'The load failed.' };
+
+  it.each([
+    ['no-cluster', 'fail', 'This configuration formed no cluster.'],
+    ['before-fault', 'error', 'The campaign ended before its first fault: The load failed.'],
+  ])('says so in its heading (%s)', (endedEarly, verdict, headline) => {
+    const round = { ...roundByHand(1, 0), ...early, endedEarly, verdict } as Round;
+    expect(analyse(campaignByHand([cellByHand([round])]))).toMatchObject({
+      verdict,
+      headline,
+      counts: { neverBack: 0 },
+    });
+  });
+});
+
+it('fails for a failed round, whatever error the campaign has had besides', () => {
+  const rounds: Round[] = [
+    { ...roundByHand(1, 40_000), verdict: 'fail' },
+    { ...roundByHand(2, 0), verdict: 'error' },
+  ];
+  expect(analyse(campaignByHand([cellByHand(rounds)]), null, { stoppedBy: 'no engine' }).verdict).toBe('fail');
 });

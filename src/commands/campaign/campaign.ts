@@ -112,6 +112,8 @@ const attemptSchema = z.object({
   verdict: z.enum(['pass', 'fail', 'inconclusive', 'skipped', 'error']),
   /** Why the round did not pass. */
   cause: z.string().nullable(),
+  /** Present if it ended before its fault. */
+  endedEarly: z.enum(['no-cluster', 'before-fault']).optional(),
   /** As in run.json. Absent if the user's files have said nothing. */
   advice: adviceSchema.optional(),
   /** Why its first run was inconclusive, if the executor repeated it: a single job on the queue, or before 0.12.0. */

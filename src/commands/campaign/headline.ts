@@ -27,6 +27,7 @@ import { formatLength } from '../../verdict/report/lower-bounds.js';
 import { nameCheck } from '../../verdict/checks/index.js';
 import { nameCell, nameValue } from './names.js';
 import { nameUndecided } from './undecided.js';
+import { lacksCluster } from './round.js';
 
 /** Its cells have the reasons for which rounds are left out. */
 type Result = Omit<CampaignResult, 'headline' | 'details'>;
@@ -85,6 +86,8 @@ function chooseHeadline(result: Result): Headline {
     comparison?.outcome === outcome ? describeBaseline(result, comparison) : plain(false);
   const { headline: missed, isPredictionOnly, hasMissedOutage } = describeMiss(result);
   const ended = stoppedBy ?? cells.flatMap(({ rounds }) => rounds).find((round) => round.verdict === 'error')?.cause;
+  const early = describeEarlyEnd(result, ended);
+  if (early !== undefined) return plain(early);
   const effects = describeEffects(result.effects);
   const open = describeOpenRounds(result);
   const leading = {
@@ -155,6 +158,21 @@ function describeEffects(all: readonly Effect[]): Headline {
     return `With ${nameValue(setting, to)} instead of ${from}, ${answer}.`;
   });
   return { text: all.every(({ isDifferent }) => isDifferent !== null) && sentences.join(' '), told: { effects } };
+}
+
+/** The heading of a campaign whose cluster did not form, or in which no round came to its fault. */
+function describeEarlyEnd({ cells }: Result, error: string | null | undefined): string | undefined {
+  const unformed = cells.find((cell) => lacksCluster({ cells: [cell] }));
+  if (unformed) {
+    const which = cells.length > 1 ? ` with ${nameCell(unformed)}` : '';
+    return unformed.rounds.at(-1)?.verdict === 'fail'
+      ? `This configuration formed no cluster${which}.`
+      : `The test cluster did not form${which}, but it may differ from yours.`;
+  }
+  const rounds = cells.flatMap((cell) => cell.rounds);
+  if (rounds.length === 0 || rounds.some(({ endedEarly }) => !endedEarly)) return undefined;
+  const why = firstLine(error ?? rounds.at(-1)?.cause ?? '').replace(/\.?$/, '.');
+  return `The campaign ended before its first fault: ${why}`;
 }
 
 function describeUnended({ counts: { neverBack, unended = 0, done } }: Result): string | false {

@@ -27,7 +27,7 @@ export function leftOutBecause(
   result: Pick<RunResult, 'verdict' | 'cause' | 'checks' | 'timings' | 'crashes'>,
 ): string | null {
   const { verdict, cause, checks, timings, crashes } = result;
-  if (crashes) return 'timings: the judge crashed';
+  if (crashes) return 'the judge crashed';
   const doubts = checks.filter(isDoubt);
   // A note on the harness's own connections still means that a part of the outage may be the harness's.
   const crowded = checks.filter(({ name, isNote }) => name === 'harness-load' && isNote);
@@ -45,14 +45,22 @@ export function isBusy({ isMachineBusy, doubts }: Pick<Round, 'isMachineBusy' | 
 }
 
 /** Whether a round ran as planned, so that its load and its lost writes mean something. */
-export function wasJudged({ verdict, leftOut }: Pick<Round, 'verdict' | 'leftOut'>): boolean {
+export function wasJudged({
+  verdict,
+  leftOut,
+  endedEarly,
+}: Pick<Round, 'verdict' | 'leftOut' | 'endedEarly'>): boolean {
+  if (endedEarly) return false;
   return verdict === 'pass' || verdict === 'fail' || (verdict === 'inconclusive' && leftOut === null);
 }
 
 /** Whether the times of a run count, and what a busy machine has to do with its verdict. */
 function assessRun(result: RunResult, failure: ChaosError | null): Pick<Round, 'leftOut' | 'isDisturbed' | 'doubts'> {
   const { verdict, cause, checks, timings } = result;
-  const leftOut = failure && verdict !== 'fail' ? (cause ?? verdict) : leftOutBecause(result);
+  const leftOut =
+    (failure && verdict !== 'fail') || result.noCluster || result.harness.suspensions
+      ? (cause ?? verdict)
+      : leftOutBecause(result);
   const isExcused = isExcusedByMachine({ result, failure });
   const isOfLoad = isExcused || (timings.isMachineBusy === true && verdict !== 'error' && verdict !== 'skipped');
   const doubts = listLoadDoubts(checks);
@@ -84,13 +92,13 @@ export function findRoundEnd(round: Pick<Round, 'outageEnd' | 'writeOutages' | '
 }
 
 /** Whether writes were still down when the round ended. */
-export function neverCameBack(round: Pick<Round, 'verdict' | 'writeOutageMs' | 'leftOut'>): boolean {
+export function neverCameBack(round: Pick<Round, 'verdict' | 'writeOutageMs' | 'writeOutages'>): boolean {
   return round.verdict === 'fail' && round.writeOutageMs === null && !hasNoTimings(round);
 }
 
-/** Whether the judge could not compute the round's timings. Its outage may have had any length. */
-export function hasNoTimings({ leftOut }: Pick<Round, 'leftOut'>): boolean {
-  return leftOut?.startsWith('timings:') === true;
+/** Whether a failed round has no timings, as one without a single write. Its outage may have had any length. */
+export function hasNoTimings({ verdict, writeOutages }: Pick<Round, 'verdict' | 'writeOutages'>): boolean {
+  return verdict === 'fail' && writeOutages === null;
 }
 
 function reasonOf({ name, reason }: Check): string {
@@ -117,6 +125,7 @@ export function roundOf(
     durationMs: result.durationMs,
     verdict: result.verdict,
     cause: result.cause,
+    ...keepEarlyEnd(result, failure),
     ...keepAdvice(result),
     ...assessRun(result, failure),
     limits: listLimits(result)
@@ -150,6 +159,19 @@ export function roundOf(
 export function conditionsOfRounds({ cells }: Pick<Campaign, 'cells'>): Condition[] {
   const all = cells.flatMap(({ rounds }) => rounds).flatMap(({ conditions = [] }) => conditions);
   return [...new Map(all.map((condition) => [condition.text, condition])).values()];
+}
+
+function keepEarlyEnd(
+  { noCluster, faults, steps = [] }: RunResult,
+  failure: ChaosError | null,
+): Pick<Round, 'endedEarly'> {
+  if (noCluster) return { endedEarly: 'no-cluster' };
+  return failure && faults.length + steps.length === 0 ? { endedEarly: 'before-fault' } : {};
+}
+
+/** Whether the campaign has stopped because its configuration forms no cluster. More rounds would form none either. */
+export function lacksCluster({ cells }: Pick<Campaign, 'cells'>): boolean {
+  return cells.some(({ rounds }) => rounds.at(-1)?.endedEarly === 'no-cluster');
 }
 
 function keepAdvice({ verdict, causes = [], questions, notTested, accepted }: RunResult): Pick<Round, 'advice'> {

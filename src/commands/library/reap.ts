@@ -1,10 +1,8 @@
-import { basename, dirname } from 'node:path';
 import { messageOf } from '../../core/errors.js';
 import { isAlive } from '../../core/process-identity.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
 import { connectEngine } from '../../infra/docker/engine.js';
-import { linkLatest } from '../../run/output/directory.js';
 import { healKeptStack } from '../../run/stack/attach-stack.js';
 import { sweep } from '../../run/stack/prepare-engine.js';
 import type { Remains } from './reaper.js';
@@ -19,7 +17,6 @@ async function reap(pid: number, { isAttached, directory }: Remains): Promise<vo
   if (directory === undefined) return;
   const { rewriteReports } = await import('../../run/output/rejudge.js');
   await rewriteReports(directory);
-  linkLatest(dirname(directory), basename(directory));
 }
 
 function log(line: string): void {

@@ -23,6 +23,7 @@ import { CONTAINERS } from '../../targets/stack/effects.js';
 import { openSuperuserSession } from './superuser-session.js';
 import { hasService } from '../../scenario/clients/service/options.js';
 import { makePatient } from './outlast-rto.js';
+import { watchRemovals } from '../observe/removal.js';
 
 /** Writers of the n-th route with a client count from here on, this far apart; the workload thread's stay below. */
 const FIRST_WRITER = 100_000;
@@ -53,6 +54,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     mask,
   };
   let workload: Workload | null = null;
+  watchRemovals(run);
   const observers = await startObservers(remotes, cluster, logsDir, run.clock, record, hooks);
   run.cleanup.add('the observers', async () => {
     const failures = await observers.close();

@@ -23,7 +23,7 @@ const FOLLOW_MS = 20_000;
 type Context = Pick<StepContext, 'view' | 'clock' | 'signal'> & Pick<Workload, 'listUnanswered'>;
 
 /** For how long a wait has to be watched, so that it can miss a limit; 0 without one. A user's cluster is spared the longest. */
-function outlast(limitMs: number | undefined, { stack }: Scenario): number {
+export function outlast(limitMs: number | undefined, { stack }: Scenario): number {
   return limitMs === undefined || stack.project ? beyondRtoMs(limitMs) : limitMs + BEYOND_MS;
 }
 
@@ -36,7 +36,7 @@ export function makePatient(scenario: Scenario): Scenario['load'] {
 }
 
 /** The RTO, or else the scenario's own upper limit on the outage. */
-function findLimitMs({ userOptions, expect: { writeOutage } }: Scenario): number | undefined {
+export function findLimitMs({ userOptions, expect: { writeOutage } }: Scenario): number | undefined {
   return userOptions?.rtoMs ?? (isUpperLimit(writeOutage) ? writeOutage.value : undefined);
 }
 

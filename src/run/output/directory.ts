@@ -5,18 +5,24 @@ import { EnvironmentError, messageOf } from '../../core/errors.js';
 export interface RunDirectory {
   path: string;
   file(name: string): string;
-  /** Makes DIR/<scenario>/latest a link to this directory. */
-  markLatest(): void;
 }
 
 /**
- * Makes `DIR/<scenario>/<UTC time>-<seed>/` with its `logs/`.
+ * Makes `DIR/<scenario>/<UTC time>-<seed>/` with its `logs/`. `latest` leads to it at once, so that it does not stay at
+ * an earlier pass if this run is killed.
  * @throws EnvironmentError RUN_DIRECTORY when it cannot be made.
  */
 export function createRunDirectory(out: string, scenario: string, seed: number, startedAt: Date): RunDirectory {
   const parent = join(out, scenario);
   const name = directoryName(startedAt, seed);
-  return { ...makeRunDirectory(join(parent, name)), markLatest: () => linkLatest(parent, name) };
+  const directory = makeRunDirectory(join(parent, name));
+  try {
+    linkLatest(parent, name);
+  } catch (error) {
+    const message = `cannot make the link ${join(parent, 'latest')}: ${messageOf(error)}`;
+    throw new EnvironmentError(message, { code: 'RUN_DIRECTORY', cause: error, hint: 'Choose another --out DIR.' });
+  }
+  return directory;
 }
 
 /**
@@ -41,6 +47,12 @@ export function createCommandDirectory(
   return path;
 }
 
+/** The path of a run's report.html; undefined if it has none, since it was killed or the disk was full. */
+export function findReport(directory: string): string | undefined {
+  const report = join(directory, 'report.html');
+  return existsSync(report) ? report : undefined;
+}
+
 /** Name of a run directory: `20260101T120000Z-42`. */
 export function directoryName(startedAt: Date, seed: number): string {
   const time = startedAt
@@ -48,6 +60,14 @@ export function directoryName(startedAt: Date, seed: number): string {
     .replace(/[-:]/g, '')
     .replace(/\.\d+Z$/, 'Z');
   return `${time}-${seed}`;
+}
+
+/** The start and the seed that the name of a run directory gives; undefined for any other name. */
+export function parseDirectoryName(name: string): { startedAt: string; seed: number } | undefined {
+  const match = /^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\d)Z-(\d+)$/.exec(name);
+  if (!match) return undefined;
+  const [, year, month, dayAndHour, minute, second, seed] = match;
+  return { startedAt: `${year}-${month}-${dayAndHour}:${minute}:${second}.000Z`, seed: Number(seed) };
 }
 
 /**
@@ -67,7 +87,7 @@ export function makeRunDirectory(path: string): RunDirectory {
       hint,
     });
   }
-  return { path, file: (file) => join(path, file), markLatest: () => undefined };
+  return { path, file: (file) => join(path, file) };
 }
 
 /** As `makeRunDirectory`, in the place of what an earlier attempt has left. */

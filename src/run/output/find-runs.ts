@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join, relative, resolve, sep } from 'node:path';
 import { messageOf, UsageError } from '../../core/errors.js';
@@ -112,16 +112,23 @@ export function isRun(directory: string): boolean {
 async function readRun(directory: string, from: string): Promise<Found> {
   const path = pathFrom(from, directory);
   const file = join(directory, 'run.json');
-  if (!existsSync(file))
-    return {
-      path,
-      why: 'there is no run.json: the run was killed, or goes on; `patroni-chaos report` judges its history',
-    };
+  if (!existsSync(file) || statSync(file).size === 0) return judgeUnfinished(directory, from);
   try {
     const parsed = parseResult(await readFile(file, 'utf8'));
     return 'result' in parsed ? foundRun(parsed.result, directory, from) : { path, why: parsed.why };
   } catch (error) {
     return { path, why: `run.json cannot be read: ${messageOf(error)}` };
+  }
+}
+
+/** A run that was killed, that found the disk full or that still goes on counts as its history says. */
+async function judgeUnfinished(directory: string, from: string): Promise<Found> {
+  try {
+    const { rejudge } = await import('./rejudge.js');
+    return foundRun((await rejudge(directory)).result, directory, from);
+  } catch (error) {
+    const why = `there is no run.json, and the history cannot be judged: ${messageOf(error)}`;
+    return { path: pathFrom(from, directory), why };
   }
 }
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readFile, realpath } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { packageVersion } from '../../core/paths.js';
 import { UsageError } from '../../core/errors.js';
 import type { HistoryEvent } from '../../history/events.js';
@@ -10,6 +10,7 @@ import type { RunResult } from '../../verdict/explain/run-result.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { writeReports } from './reports.js';
 import { maskScenario } from '../../scenario/file/mask.js';
+import { parseDirectoryName } from './directory.js';
 
 interface Rejudged {
   result: RunResult;
@@ -36,14 +37,18 @@ export async function rejudge(directory: string): Promise<Rejudged> {
   const events = await readHistory(file('history.ndjson'));
   // The copy of an earlier release still has its secrets.
   const scenario = maskScenario((await loadScenarioFile(file('scenario.yaml'), { hasRun: true })).scenario);
+  const named = parseDirectoryName(basename(await realpath(directory)));
   const began = events.some(({ kind }) => kind === 'run-start');
   return {
-    result: { ...judge(scenario, events, packageVersion()), ...(began ? {} : await storedStart(directory)) },
+    result: {
+      ...judge(scenario, events, packageVersion()),
+      ...(began ? {} : { ...named, ...(await storedStart(directory)) }),
+    },
     events,
   };
 }
 
-/** Only run.json has the seed and the start of a run that ended before it had a stack. A killed run has no run.json. */
+/** The seed and the start of a run that ended before it had a stack are not in its history. A killed run has no run.json. */
 async function storedStart(directory: string): Promise<Partial<Pick<RunResult, 'seed' | 'startedAt'>>> {
   try {
     const { seed, startedAt } = JSON.parse(await readFile(join(directory, 'run.json'), 'utf8')) as Partial<RunResult>;

@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { stampVersion } from '../../core/harness-version.js';
 import { locatePackage, packageRoot, packageVersion } from '../../core/paths.js';
 import { shownPath } from '../../core/shown-path.js';
-import { orRefuse, write } from '../../core/output.js';
+import { writeWhole, orRefuse, write } from '../../core/output.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { renderJson } from '../../verdict/report/json.js';
@@ -15,7 +15,7 @@ import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { indexPage } from '../../verdict/report/run-index/page.js';
 import type { Found } from '../../verdict/report/run-index/run-index.js';
-import type { RunDirectory } from './directory.js';
+import { findReport, type RunDirectory } from './directory.js';
 import { writeIndexFiles } from './index-files.js';
 import { commandsOf } from './reproduce.js';
 
@@ -29,16 +29,19 @@ export async function writeReports(
   events: readonly HistoryEvent[],
   reproduce?: string,
 ): Promise<void> {
-  await write(directory.file('run.json'), renderJson(result));
+  await writeWhole(directory.file('run.json'), renderJson(result));
   const folder = dirname(directory.file('run.json'));
   const context = await describeContext(result, folder);
-  await write(directory.file('junit.xml'), renderJUnit([result], [context]));
+  await write(
+    directory.file('junit.xml'),
+    renderJUnit([result], [{ ...context, report: shownPath(directory.file('report.html')) }]),
+  );
   // The page's links are relative to its own folder.
   const packageFolder = relative(folder, packageRoot());
   const options = { reproduce: reproduce ?? context.reproduce, retry: context.retry, packageFolder };
   await write(directory.file('report.md'), renderMarkdown(result, events, options));
   const beside = await filesBeside(directory);
-  await write(directory.file('report.html'), renderHtml(result, events, { ...options, beside }));
+  await writeWhole(directory.file('report.html'), renderHtml(result, events, { ...options, beside }));
 }
 
 /**
@@ -63,7 +66,8 @@ export async function writeJUnit(
 /** The paths and commands of a stored run's result, for the working directory. */
 export async function describeContext(result: RunResult, directory: string): Promise<ResultContext> {
   const commands = await commandsOf(result, join(directory, 'scenario.yaml'));
-  return { ...commands, report: shownPath(join(directory, 'report.html')), packageFolder: locatePackage() };
+  const report = findReport(directory);
+  return { ...commands, report: report && shownPath(report), packageFolder: locatePackage() };
 }
 
 /**

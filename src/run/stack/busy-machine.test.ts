@@ -48,8 +48,8 @@ describe('a wait of the bring-up that ran out', () => {
   });
 
   it('is not explained by pressure of more than 10 s ago', () => {
-    const old = periods(BUSY, BUSY, BUSY, QUIET);
-    expect(explainByMachine(WAITED, old, 13_500)).toBe(WAITED);
+    const old = periods(...Array<object>(15).fill(BUSY), ...Array<object>(8).fill(QUIET));
+    expect(explainByMachine(WAITED, old, 23_500)).toBe(WAITED);
   });
 
   it('stays as it is for any other error, and once faults have begun', () => {
@@ -78,4 +78,9 @@ describe('a fault that did not take effect', () => {
     const refused = failed(new Error('no such module'));
     expect(explainByMachine(refused, [...periods(BUSY, BUSY), FAULTS], 2000)).toBe(refused);
   });
+});
+
+it.each([WAITED, new BaselineError('lower the load')])('a suspension takes the place of "$message"', (failure) => {
+  const seen = explainByMachine(failure, periods(QUIET, QUIET), 22_000);
+  expect(seen).toMatchObject({ exitCode: 2, message: 'patroni-chaos was suspended for 20.0 s' });
 });

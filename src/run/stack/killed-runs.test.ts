@@ -66,3 +66,25 @@ describe('what a run that was killed during its bring-up has asked of the engine
     expect(await ended).toBe('SIGKILL');
   });
 });
+
+describe('the journal of a run that was killed with its stack up', () => {
+  ownState();
+
+  it.each([
+    ['goes with the containers that had its faults', 'own', 0],
+    ['stays while a fault is on another container', 'other', 1],
+  ])('%s', async (_what, id, left) => {
+    const runId = deadRun();
+    const journal = new Journal(runId, 'here');
+    journal.stackIsUp();
+    journal.open({ undo: 'start-container', ref: { via: 'docker', id }, node: 'patroni1' });
+    const docker = {
+      listContainers: () => Promise.resolve([{ Id: 'own', Labels: { [RUN_LABEL]: runId } }]),
+      listVolumes: () => Promise.resolve({ Volumes: null }),
+      listNetworks: () => Promise.resolve([]),
+      getContainer: () => ({ remove: () => Promise.resolve() }),
+    };
+    await sweepKilledRuns({ docker: docker as unknown as Docker, place: 'here' });
+    expect(openEntries()).toHaveLength(left);
+  });
+});

@@ -30,7 +30,17 @@ export async function sweepKilledRuns(
 ): Promise<RunResources[]> {
   const killed = runsKilledInBringUp(place).filter((runId) => parseRunLabel(runId)?.kept === false);
   const toHeal = (await loadRestorer(place))?.runsToHeal({ place }, { all: false }) ?? [];
-  return [...(await sweepDeadRuns(docker, toHeal)), ...(await removeLateResources(docker, killed, quietMs))];
+  const swept = await sweepDeadRuns(docker, toHeal);
+  forgetSwept(swept, place);
+  return [...swept, ...(await removeLateResources(docker, killed, quietMs))];
+}
+
+/** Deletes the journals whose faults have gone with their containers. One with a fault on another cluster stays. */
+function forgetSwept(swept: readonly RunResources[], place: string | undefined): void {
+  for (const { runId, records, isUp } of openEntries(place)) {
+    const removed = swept.find(({ run }) => run === runId);
+    if (removed && isUp && records.every(({ ref }) => removed.containers.includes(ref.id))) forgetJournal(runId);
+  }
 }
 
 /** What heals a user's cluster after a killed run; undefined without a journal. It loads all targets. */

@@ -102,6 +102,8 @@ export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShap
   needs: readonly Trial<Step>[];
   /** What a stack gets for it, unless the stack has that key itself. */
   addOns?: AddOnValues;
+  /** Its injection removes the node's container, and makes another one. */
+  replacesContainer?: true;
   /** Its injection waits until PostgreSQL has stopped, for up to `timeout('gracefulStop')` longer than others. */
   waitsForStop: boolean;
   /** Start of the rejoin time: the heal, or the injection if Patroni itself brings the node back. */

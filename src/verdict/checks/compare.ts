@@ -47,7 +47,7 @@ export function compareOutage(record: OutageRecord, limit: Comparison, subject =
     if (lateMs === undefined || isCertain) return finding;
     return { ...finding, doubts: [{ kind: 'measurement', reason: describeLateness(lateMs), explainsMs: lateMs }] };
   }
-  if (end?.kind === 'cut-short') return inconclusive(expected, measured, 'the run was aborted', evidence);
+  if (end?.kind === 'cut-short') return inconclusive(expected, measured, `the run ended while ${subject}`, evidence);
   if (end?.kind === 'healed') {
     const reason = `${subject} until the fault was healed, so it is unknown how long that would have lasted`;
     return inconclusive(expected, untilHeal, reason, evidence);

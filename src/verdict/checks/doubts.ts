@@ -5,12 +5,21 @@ import { CUT_SHORT, vainWaits } from '../measure/events/waits.js';
 import { findLoadDoubt } from './load-doubt.js';
 import { isCutShort } from '../measure/outage/downtime.js';
 import type { Check, Doubt } from './result.js';
-import { findDefinition } from './index.js';
+import { findDefinition, hasTag } from './index.js';
 import { listTwinDoubts } from './files-say.js';
+import { CONTAINER_REMOVED } from '../measure/harness/removal.js';
+import { describeSuspensions } from '../measure/harness/suspensions.js';
+import { isSeenHarm } from './verdict.js';
 
 /** All that speaks against taking a finding for the cluster's own doing. verdict.ts weighs it. */
 export function listDoubts(definition: CheckDefinition, finding: Finding, analysis: Analysis): Doubt[] {
   const { machineCanExplain: canExplain } = definition;
+  const { aborted, firstFaultMs, suspensions } = analysis.facts;
+  // A container stops some time before it is removed.
+  if (aborted?.code === CONTAINER_REMOVED && finding.verdict === 'fail' && !isSeenHarm({ ...definition, ...finding }))
+    return [{ kind: 'abort', reason: aborted.message }];
+  if (suspensions.length > 0 && finding.verdict !== 'fail' && hasTag(definition.name, 'speed'))
+    return [{ kind: 'load', reason: describeSuspensions(suspensions) }];
   const ofTwin = listTwinDoubts(definition.name, finding, analysis);
   const unseen = findUnseen(definition, finding, analysis);
   if (finding.verdict === 'pass' && (finding.doubts ?? []).length + unseen.length + ofTwin.length === 0) return [];
@@ -19,7 +28,6 @@ export function listDoubts(definition: CheckDefinition, finding: Finding, analys
   const cutShort = isOpenToLoad ? findCutShort(definition, finding, analysis) : [];
   const own = [...(finding.doubts ?? []), ...unseen, ...cutShort, ...ofTwin];
 
-  const { aborted, firstFaultMs } = analysis.facts;
   if (
     aborted &&
     (canAbortExplain(definition, finding, analysis) || (isOpenToLoad && aborted.reason === 'inconclusive'))

@@ -231,10 +231,16 @@ it('blames a pause in the writes on the machine if no core was idle, not on the 
 
 describe('what a stall from 10 s to 13 s explains, with a retry_timeout of 3 s', () => {
   const ALL = Infinity;
-  const BUSY = { stalls: [], doubtfulSpells: [span(0, 1000)], spells: [], worst: {} };
+  const BUSY = { stalls: [], doubtfulSpells: [span(0, 1000)], spells: [], suspensions: [], worst: {} };
 
   function explain({ run = beginRun(), during = span(0, 60_000), neededMs = 0, finding = {}, ...parts }) {
-    const machine = { stalls: [span(1000, 1000), span(10_000, 13_000)], doubtfulSpells: [], spells: [], worst: {} };
+    const machine = {
+      stalls: [span(1000, 1000), span(10_000, 13_000)],
+      doubtfulSpells: [],
+      spells: [],
+      suspensions: [],
+      worst: {},
+    };
     const analysis = { facts: listFacts(run), failovers: [], injections: [], machine, ...parts };
     const failure = { verdict: 'fail', delay: { during: [during], neededMs }, ...finding };
     const doubt = findLoadDoubt({ waitsFor: ['reads'] }, failure, analysis);

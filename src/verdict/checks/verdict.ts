@@ -28,9 +28,12 @@ export function listStandingFailures({ facts: { aborted }, scenario }: Analysis,
   const failed = checks.filter(({ name, verdict }) => verdict === 'fail' && name !== 'nothing-left-behind');
   if (aborted.noCluster) return [...failed, ...checks.filter(dependsOnFiles)];
   if (scenario.expect.drill || aborted.reason === 'inconclusive') return failed;
-  const isSeenHarm = ({ name, evidence }: Check): boolean =>
-    hasTag(name, 'ledger', 'split-brain') && evidence.length > 0;
   return failed.filter((check) => check.name === 'assertions' || (aborted.reason === 'error' && isSeenHarm(check)));
+}
+
+/** Whether a failed check has seen harm to the data, which no trouble of the harness can have made up. */
+export function isSeenHarm({ name, evidence }: Pick<Check, 'name' | 'evidence'>): boolean {
+  return hasTag(name, 'ledger', 'split-brain') && evidence.length > 0;
 }
 
 /** Whether the check found a failure that may come from a difference between the test cluster and the user's. */

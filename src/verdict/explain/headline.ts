@@ -42,6 +42,7 @@ import { describeCancelled } from '../measure/writes/cancelled-commits.js';
 import { longest } from '../../core/interval.js';
 import type { Check, Verdict } from '../checks/result.js';
 import { describeBriefHeal, findOutageEnd } from '../measure/outage/endless.js';
+import { describeTrouble, wasSuspended } from './heading/trouble.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -66,6 +67,14 @@ export function summarizeRun(analysis: Analysis, verdict: Verdict, checks: reado
       splitBrain.all.witness && describeSplitBrain(analysis, checks),
       listFailedRegardless(checks),
     );
+  const trouble = describeTrouble(facts, verdict, analysis.scenario.steps.length > 0);
+  const isErrorHidden = verdict === 'fail' && !wasSuspended(facts);
+  if (trouble !== undefined && !isErrorHidden)
+    return summarize(
+      trouble,
+      ledger.lost.length > 0 && sentence(describeLoss(analysis)),
+      splitBrain.all.witness && describeSplitBrain(analysis, checks),
+    );
   if (facts.aborted?.reason === 'inconclusive' && facts.aborted.code !== 'BASELINE_NOT_REACHED')
     return summarize('The run was aborted after its faults had begun.', listFailedRegardless(checks));
   if (facts.aborted?.reason === 'inconclusive' && verdict === 'fail')
@@ -81,6 +90,7 @@ export function summarizeRun(analysis: Analysis, verdict: Verdict, checks: reado
   if (neverBegan(facts))
     return summarize(facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.');
   const [headline, details] = describeResult(analysis, verdict, checks);
+  if (trouble !== undefined) details.unshift(trouble);
   const texts = details.map((one) => (typeof one === 'string' ? one : one.usual));
   const notes = details.filter((one) => typeof one === 'string').filter(Boolean);
   return {

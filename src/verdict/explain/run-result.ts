@@ -193,6 +193,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
     /** Maxima: its own connections, new sessions per second at one node, sessions at one server. */
     connections?: { held: number; newPerSecond: number; serverSessions: number | null };
     maxLoopDelayMs: number;
+    /** When patroni-chaos stood still. The run then has no timings and no outages. */
+    suspensions?: Interval[];
     gaps: number;
     skippedAttempts: number;
     phasesMs: { [phase: string]: number };

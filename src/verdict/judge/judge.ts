@@ -55,6 +55,8 @@ import type { Check } from '../checks/result.js';
 import { analyse } from '../checks/analyse.js';
 import { intervalOf } from '../measure/timings.js';
 import { Crashes } from './crashes.js';
+import { wasSuspended } from '../explain/heading/trouble.js';
+import { describeSuspensions } from '../measure/harness/suspensions.js';
 
 /** What run.json has in place of a required field whose part has crashed. No report shows it. */
 const CRASHED = {
@@ -97,9 +99,12 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const unsupportedVersions = facts.start && describeUnsupportedPair(facts.start.versions);
   const untestedVersions = facts.start && describeUntestedVersions(facts.start.versions);
   const restart = attempt('restart', () => findRestartNote(analysis));
-  const cause = causeOf(verdict, deciding, aborted);
+  const isSuspended = wasSuspended(facts);
+  const suspension = isSuspended && verdict === 'inconclusive' ? `${describeSuspensions(facts.suspensions)}.` : null;
+  const cause = suspension ?? causeOf(verdict, deciding, aborted);
   const failures = verdict === 'inconclusive' ? listDoubtedFailures(checks) : deciding;
-  const explained = aborted ? undefined : attempt('causes', () => explainCause(analysis, failures, knownBugs));
+  const explained =
+    aborted || suspension ? undefined : attempt('causes', () => explainCause(analysis, failures, knownBugs));
   const { cause: wholeCause, remedy } = joinCauses(cause ?? '', explained?.causes ?? []);
   const missed = verdict === 'pass' ? [] : listMissed(checks);
   const decisions = attempt('decisions', () => collectDecisions(analysis, missed, `${wholeCause} ${remedy}`));
@@ -169,9 +174,9 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     faults: attempt('faults', () => analysis.injections.filter(({ command }) => !command).map(summaryOf)) ?? [],
     ...attempt('steps', () => stepsIn(facts.steps)),
     leader: attempt('leader', () => leaderOf(analysis)) ?? CRASHED.leader,
-    timings: attempt('timings', () => timingsOf(analysis)) ?? UNKNOWN_TIMINGS,
+    timings: attempt('timings', () => (isSuspended ? UNKNOWN_TIMINGS : timingsOf(analysis))) ?? UNKNOWN_TIMINGS,
     failovers: attempt('failovers', () => analysis.failovers.map((one) => failoverResult(analysis, one))) ?? [],
-    outages: attempt('outages', () => listOutageSummaries(analysis)) ?? [],
+    outages: attempt('outages', () => (isSuspended ? [] : listOutageSummaries(analysis))) ?? [],
     ...(notTested.length > 0 && { notTested }),
     writes: attempt('writes', () => writesOf(analysis)) ?? NO_WRITES,
     ...attempt('sitePromotions', () => facts.sites.length > 0 && { sitePromotions: sitePromotionsOf(analysis) }),
@@ -279,6 +284,7 @@ function harnessOf({ facts, scenario, machine }: Analysis): RunResult['harness']
   });
   return {
     maxLoopDelayMs: facts.loopDelays.reduce((max, delay) => Math.max(max, delay.maxMs), 0),
+    ...(wasSuspended(facts) && { suspensions: facts.suspensions }),
     gaps: facts.gaps.length,
     overheadMs: overheadOf(facts, phasesMs, scenario),
     skippedAttempts: [...facts.skippedWrites, ...facts.skippedReads].reduce((sum, skip) => sum + skip.count, 0),

@@ -8,6 +8,7 @@ import { formatResult } from './result/result.js';
 import { omitModel } from './omit-model.js';
 import { routesSection } from './routes.js';
 import { describeRun, wasMeasured } from './run-document.js';
+import { shellQuoted } from '../../core/shell.js';
 
 export interface SummaryOptions extends Omit<ResultContext, 'report'> {
   /** Width of the terminal; only a path or a line to copy is wider. */
@@ -15,6 +16,8 @@ export interface SummaryOptions extends Omit<ResultContext, 'report'> {
   color: boolean;
   /** The run directory as the reader would type it. */
   runDir: string;
+  /** The run directory has no report.html. */
+  lacksReport?: boolean;
   reproduce: string;
   /** A better next command than repeating the run. */
   next?: string | null;
@@ -58,6 +61,7 @@ function fitScreen({ width, color }: SummaryOptions): Screen {
   return { width: Math.max(20, width), color };
 }
 
-function locateReport({ runDir }: SummaryOptions): string {
+function locateReport({ runDir, lacksReport }: SummaryOptions): string {
+  if (lacksReport) return `None yet. To write it: patroni-chaos report ${shellQuoted(runDir)}`;
   return `${runDir.replace(/\/+$/, '')}/report.html`;
 }

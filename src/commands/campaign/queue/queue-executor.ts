@@ -48,7 +48,6 @@ function queued<J extends Job>(job: J, reuseStacks: boolean, onEnd: JobListener<
   const take: Spread['take'] = async ({ round, files }) => {
     const directory = job.createDirectory?.(false) ?? createRunDirectory(out, name, seed, freeSecond(out, name, round));
     await unpackRun(files, directory.path);
-    directory.markLatest();
     campaign.cells[0]?.rounds.push(round);
     const result = upgradeResult(JSON.parse(await readFile(directory.file('run.json'), 'utf8')) as StoredResult);
     await onEnd(job, { result, failure: null, directory: directory.path, repeatedAfter: round.repeatedAfter });

@@ -16,6 +16,8 @@ import type { Entry, Member } from './entries.js';
 import { listMeasurements } from './measurements.js';
 import { describeTally, listCaveats, NOT_OF_MEDIANS } from './notes.js';
 import { describeContext, listSetupRows } from './setup-rows.js';
+import { lacksCluster } from '../round.js';
+import { firstLine } from '../../../core/errors.js';
 
 export interface CampaignContext extends Pick<ResultContext, 'packageFolder'> {
   /** The directory that `--resume` takes, as the reader would type it. */
@@ -33,6 +35,13 @@ export interface DrawnCampaign {
   context: Block;
 }
 
+function describeState(campaign: Entry['campaign']): string | false {
+  if (campaign.state === 'complete' || lacksCluster(campaign)) return false;
+  if (campaign.stoppedBy !== undefined)
+    return `Stopped by an error: ${firstLine(campaign.stoppedBy).replace(/\.?$/, '.')}`;
+  return `${campaign.state === 'running' ? 'Still running' : 'Interrupted'}: these are the rounds finished so far.`;
+}
+
 export function drawCampaign(
   entries: readonly Entry[],
   { told, notes }: { told: Told; notes: readonly string[] },
@@ -40,8 +49,7 @@ export function drawCampaign(
 ): DrawnCampaign {
   const campaigns = [...new Set(entries.map(({ campaign }) => campaign))];
   const warnings = campaigns.flatMap((campaign) => [
-    campaign.state !== 'complete' &&
-      `${campaign.state === 'running' ? 'Still running' : 'Interrupted'}: these are the rounds finished so far.`,
+    describeState(campaign),
     ...(campaign.comparison?.warnings ?? []).map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`),
     campaign.effects.some(({ isDifferent }) => isDifferent) && NOT_OF_MEDIANS,
     ...listCaveats(campaign),

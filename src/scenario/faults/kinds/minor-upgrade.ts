@@ -8,6 +8,7 @@ export const minorUpgrade = defineFault({
   ...RESTART,
   targets: ['patroni'],
   breaks: 'operation',
+  replacesContainer: true,
   problems: (_step, { settings }) =>
     settings.packages?.minorUpgrade === true
       ? []

@@ -102,7 +102,13 @@ function judgeCutShort(analysis: Analysis): Finding {
   if (breach && (brokenMs ?? 0) > breach.limitMs) return judgeBreach(breach, analysis);
   const limitMs = scenario.expect.writeOutage === 'none' ? 0 : (upperBound(analysis) ?? Infinity);
   const finding = judgeRouteWrites(routeOutages[0], limitTo(limitMs), analysis);
-  return finding.verdict === 'fail' ? finding : { ...finding, verdict: 'inconclusive', reason: 'the run was aborted' };
+  return finding.verdict === 'fail'
+    ? finding
+    : {
+        ...finding,
+        verdict: 'inconclusive',
+        reason: facts.aborted ? 'the run was aborted' : 'the run ended while writes were down',
+      };
 }
 
 /** Judges the expectations that are no plain upper limit: those by which a scenario shows how an outage comes about. */

@@ -16,9 +16,10 @@ export interface Headline {
   tells?: 'writes' | ClientOutcome | undefined;
 }
 
-/** Whether the run ended so early, or so much of the judge may have crashed, that only its cause is worth telling. */
-export function hasOnlyCause({ checks, writes, cause, interrupted, noCluster, crashes }: RunResult): boolean {
-  if (crashes) return true;
+/** Whether the run ended so early, or had such trouble of its own, that only its cause is worth telling. */
+export function hasOnlyCause(result: RunResult): boolean {
+  const { checks, writes, cause, interrupted, noCluster, crashes, verdict, harness } = result;
+  if (crashes || (harness.suspensions && verdict !== 'pass')) return true;
   return interrupted || noCluster !== undefined || (cause !== null && checks.length === 0 && writes.attempted === 0);
 }
 

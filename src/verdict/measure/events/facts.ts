@@ -56,6 +56,8 @@ import { isAcknowledged } from '../writes/ledger.js';
 import type { Decision, ListedStandbys, NoDecisions } from '../../../history/decision.js';
 import type { LogError } from '../../../history/log-error.js';
 import type { LogMessage, LogOverflow } from '../../../history/log-message.js';
+import { endAtRemoval } from '../harness/removal.js';
+import { findSuspensions } from '../harness/suspensions.js';
 
 /**
  * The history by kind, each list in order of time. Built in one pass, so that no check has to walk the whole history.
@@ -107,6 +109,8 @@ export interface Facts {
   gaps: Gap[];
   loopDelays: LoopDelay[];
   machine: MachinePressure[];
+  /** When patroni-chaos stood still while it should have measured: from the first fault on, if there is one. */
+  suspensions: Interval[];
   skippedWrites: Skipped[];
   skippedReads: Skipped[];
   connections: Connections[];
@@ -208,7 +212,8 @@ class Kinds {
 }
 
 /** Indexes a history. Observations during the tear-down are left out: they say nothing about the cluster. */
-export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load): Facts {
+export function indexFacts(history: readonly HistoryEvent[], fallbackLoad: Load): Facts {
+  const events = endAtRemoval(history);
   const kinds = new Kinds(events);
   const [start = null] = kinds.of('run-start');
   const tearDownMs = phaseStart(kinds.of('phase'), 'tear-down') ?? Number.POSITIVE_INFINITY;
@@ -229,6 +234,8 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
   const hasExtraRoutes = config?.routes !== undefined;
   const writes = sortOut(hasExtraRoutes ? all.filter(isOfLoad) : all);
   const [reads, skipped] = [kinds.of('read'), kinds.of('skipped')];
+  const measuredFromMs = firstFaultMs ?? phaseStart(kinds.of('phase'), 'steady') ?? 0;
+  const measuredToMs = phaseStart(kinds.of('phase'), 'drain') ?? tearDownMs;
   return {
     start,
     config,
@@ -268,6 +275,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     gaps: kinds.of('gap'),
     loopDelays: kinds.of('loop-delay'),
     machine: before(kinds.of('machine')),
+    suspensions: findSuspensions(events).filter(({ fromMs, toMs }) => toMs > measuredFromMs && fromMs < measuredToMs),
     skippedWrites: skipped.filter((skip) => isOfLoad(skip) && !isReaders(skip)),
     skippedReads: skipped.filter((skip) => isOfLoad(skip) && isReaders(skip)),
     connections: kinds.of('connections'),

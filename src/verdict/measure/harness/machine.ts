@@ -6,6 +6,7 @@ import { phaseStart, type Facts } from '../events/facts.js';
 import { durationOf, longest, overlapMs, totalOf, type Interval } from '../../../core/interval.js';
 import { recoveryWorkOf } from '../rejoin/recovery-work.js';
 import { findStalls } from './stalls.js';
+import { describeSuspensions } from './suspensions.js';
 
 /** A stretch of time in which the machine was saturated. */
 interface Spell extends Interval {
@@ -22,6 +23,7 @@ export interface MachineHealth {
   doubtfulSpells: Spell[];
   /** When programs were seen to stand still. Only a stall can explain a demotion, a refusal or an error. */
   stalls: Interval[];
+  suspensions: Interval[];
   /** The total of the periods in which the engine's load could not be read. */
   unknownMs: number;
   /** The total of all saturated periods in the same time, however short the spell. */
@@ -85,6 +87,7 @@ export function machineHealthOf(facts: Facts, hasUnpacedLoad = false): MachineHe
   };
   return {
     stalls: findStalls(facts, shortages),
+    suspensions: facts.suspensions,
     measured: periods.length > 0,
     spells: spellsOf(saturated),
     unknownMs: totalMs(periods.filter(isUnknown)),
@@ -168,6 +171,7 @@ export function isBusyFor({ spells }: Pick<MachineHealth, 'spells'>, time: Inter
 /** "the machine could not keep up: no core was to spare for 12.0 s of 61.0 s". */
 export function couldNotKeepUp(health: MachineHealth): string {
   const { spells, stalls, measuredMs, hasBusyDisk, unknownMs } = health;
+  if (health.suspensions.length > 0) return describeSuspensions(health.suspensions);
   const stall = longest(stalls);
   if (stall && durationOf(stall) > SHORT_STALL_MS)
     return `the machine could not keep up: it stalled for ${formatDuration(durationOf(stall))}`;

@@ -27,6 +27,6 @@ it.each([
     [span(5000, 6000), span(7500, 8000)],
   ],
 ])('the stalls of a machine that is short of cores until 9 s, with %s', (_what, seen, stalls) => {
-  const facts = { faults: [], steps: [], probes: [], directWrites: [], loopDelays: [], ...seen };
+  const facts = { faults: [], steps: [], probes: [], directWrites: [], loopDelays: [], suspensions: [], ...seen };
   expect(findStalls(facts, { any: [span(0, 9000)], disk: [] })).toEqual(stalls);
 });

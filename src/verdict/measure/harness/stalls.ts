@@ -27,7 +27,7 @@ export function findStalls(facts: Facts, shortages: Shortages): Interval[] {
   const commits = facts.directWrites
     .filter((write) => write.outcome === 'ok' && isSlowDuring(write, shortages.disk) && isSpared(write))
     .map(toInterval);
-  return mergeIntervals([...listLateTimers(facts, shortages), ...probes, ...commits]);
+  return mergeIntervals([...facts.suspensions, ...listLateTimers(facts, shortages), ...probes, ...commits]);
 }
 
 type Request = Pick<Probe, 'startMs' | 't'>;

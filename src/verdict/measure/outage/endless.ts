@@ -21,7 +21,15 @@ export function findOutageEnd(
 ): OutageEnd | undefined {
   if (downtime.first !== null) return findHeal(downtime.parts, analysis, facts);
   const hasStopped = findCutOffMs(facts) < Infinity || facts.waits.some(({ isCutShort }) => isCutShort);
-  return { kind: hasStopped ? 'cut-short' : 'never' };
+  return { kind: hasStopped || downtime.parts.every((part) => beganTooLate(part, facts)) ? 'cut-short' : 'never' };
+}
+
+/** Whether an outage began after the recovery, and the load ended before the cluster had had time to act. */
+function beganTooLate(outage: Interval, { waits, config }: Facts): boolean {
+  const recovered = waits.findLast(({ what }) => what === 'recovered');
+  const wasAwaited = waits.some(({ reached, t }) => !reached && t > outage.fromMs);
+  if (!recovered || recovered.t > outage.fromMs || wasAwaited || !config) return false;
+  return durationOf(outage) < findReactionMs(config.patroni) + FOLLOW_UP_MS;
 }
 
 /**

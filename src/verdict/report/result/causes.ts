@@ -41,6 +41,7 @@ export function listDoubtRows(result: RunResult): Row[] {
 /** Each cause with its own fixes. */
 export function listCauseRows(result: RunResult, { hasAllFixes }: Room): Row[] {
   const { causes, verdict, cause, testErrors } = result;
+  if (!causes && cause !== null && result.headline.toLowerCase().includes(cause.toLowerCase().slice(0, -1))) return [];
   if (!causes)
     return verdict === 'inconclusive' && !result.interrupted && result.checks.length > 0 ? [] : [label('Cause', cause)];
   return causes
