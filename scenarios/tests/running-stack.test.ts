@@ -116,7 +116,9 @@ describe('the stack of `up`', () => {
     await runTests({ PATRONI_CHAOS_ATTACH: '1', DIES: '1' }, '-t', 'dies');
     // The reaper writes the reports last.
     const [died = ''] = readdirSync(join(project, 'reports')).filter((name) => name.includes('dies'));
-    await expect.poll(() => existsSync(join(project, 'reports', died, 'latest')), { timeout: 90_000 }).toBe(true);
+    await expect
+      .poll(() => existsSync(join(project, 'reports', died, 'latest', 'report.html')), { timeout: 90_000 })
+      .toBe(true);
     expect(await checkReports((await runTests({ PATRONI_CHAOS_ATTACH: '1' })).all)).toEqual([true, true]);
     const [, container = ''] = /docker exec (\S+) patronictl/.exec(printed) ?? [];
     const { stdout } = await execa('docker', ['exec', container, 'patronictl', 'show-config']);
