@@ -61,7 +61,8 @@ it('makes a failover that was seen a history that the judge can read', () => {
   const result = judged(seen());
   // These events have no readings of the harness's own delays.
   expect(tellRun(result)).toContain(
-    'Writes were down for 30.1 s. This run cannot give a verdict. No client lost an acknowledged write. ' + 'b took over.',
+    'Writes were down for 30.1 s. This run cannot give a verdict. No client lost an acknowledged write. ' +
+      'b took over.',
   );
   expect(result.timings.phases).toMatchObject({
     detection: { measuredMs: expect.closeTo(27_952, -1) as number, predictedMinMs: 19_500, predictedMaxMs: 30_500 },

@@ -51,8 +51,7 @@ function listSituations(step: FaultStep, scenario: Scenario, standard: Standard)
   if (part === 'proxy')
     return [takesNodeAway && ['vip-holder', 'vip-standby'].includes(step.target) ? 'holder-lost' : 'proxy-lost'];
   // A pooler beside PostgreSQL.
-  if (PROXY_NAMES.some((name) => name === keepsDown))
-    return ['proxy-lost'];
+  if (PROXY_NAMES.some((name) => name === keepsDown)) return ['proxy-lost'];
   if (part === 'replica' || part === 'sync-standby') return listOfReplica(step);
   // A node that the user names is the leader in the worst case, unless the scenario expects the leader to stay.
   const isNamedNode = nodes.some(({ name }) => name === step.target);

@@ -56,3 +56,21 @@ it('an undo in the course of a usual failover leaves the outage its length', () 
   const { outages } = judge(scenario(), addStep(leaderKill(), 2000, undone(AT.keyGone - 1000)).events());
   expect(outages.map(({ end }) => end)).toEqual([undefined]);
 });
+
+it.each([
+  ['only waited for its turn in one heal', 14_000, undefined],
+  ['was healed by a later step', 12_500, 'healed'],
+])('gives an outage a length only if a brief fault %s', (_what, firstHealedMs, end) => {
+  const kill = { fault: 'kill', target: 'all-dcs', step: 0 };
+  const begin = { injecting: 5950, effective: 6000 };
+  const builder = beginRun()
+    .acks({ from: 1010, to: 6000 })
+    .fails({ from: 6000, to: 18_000 })
+    .acks({ from: 18_000, to: 40_000 })
+    .fault({ ...kill, node: 'etcd1' }, { ...begin, healing: 11_000, healed: firstHealedMs + 3000 })
+    .fault({ ...kill, node: 'etcd2', injection: 2 }, { ...begin, healing: 17_010, healed: 17_500 })
+    .phase('drain', 40_000);
+  const steps = [{ fault: 'kill', target: 'all-dcs', hold: '5s' }, { heal: 'all' }];
+  const written = scenario({ steps }, { leader: 'any', writeOutage: 'any' });
+  expect(judge({ ...written, userOptions: { rtoMs: 45_000 } }, builder.events()).outages[0].end).toBe(end);
+});

@@ -27,7 +27,9 @@ export function listHeals({ steps }: Facts, injections: readonly Injection[]): H
     // A later command may have started the node that this one took away. An undo is among the steps.
     if (command) return steps.some(({ sinceMs }) => sinceMs === healing.t) ? [] : ofStep(beganMs, healing.t);
     const effectiveMs = effective?.t ?? beganMs;
-    const lastsFromMs = effectiveMs + (step ? findLastingAfterMs(step) : Infinity);
+    // One step heals its faults in turn, and the wait for the others makes no brief fault a lasting one.
+    const queuedMs = healing.t - findFirstHealMs(healing.t, injections);
+    const lastsFromMs = effectiveMs + queuedMs + (step ? findLastingAfterMs(step) : Infinity);
     return { of: 'fault', beganMs, effectiveMs, atMs: healing.t, lastsFromMs };
   });
   const ofSteps = steps.flatMap(({ action, sinceMs }) => {
@@ -35,6 +37,17 @@ export function listHeals({ steps }: Facts, injections: readonly Injection[]): H
     return began && sinceMs !== undefined ? ofStep(began.t, sinceMs) : [];
   });
   return [...ofFaults, ...ofSteps].sort((a, b) => a.atMs - b.atMs);
+}
+
+/** The heals of one step follow each other within this time. */
+const IN_TURN_MS = 250;
+
+/** When the first of the heals began that this one has followed without a pause. */
+function findFirstHealMs(atMs: number, injections: readonly Injection[]): number {
+  const before = injections.find(({ healing, healed }) => {
+    return healing && healed && healing.t < atMs && healed.t <= atMs && atMs - healed.t < IN_TURN_MS;
+  });
+  return before?.healing ? findFirstHealMs(before.healing.t, injections) : atMs;
 }
 
 /** The last heal that began while something was going on. */
