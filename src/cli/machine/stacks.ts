@@ -27,11 +27,13 @@ import {
   type RunResources,
 } from '../../infra/docker/sweep.js';
 import { imageNeeds, resolveStack } from '../../cluster/topology/resolve-stack.js';
+import { topologyOf } from '../../cluster/topology/topology.js';
 import { targetsOf } from '../../run/load/targets.js';
 import type { WrittenPackages } from '../../cluster/topology/packages.js';
 import { refuseUnknownSettings, versionProblems } from '../../cluster/topology/versions.js';
 import type { ReplicationMode } from '../../cluster/topology/replication-modes.js';
 import { addProxy } from '../../scenario/file/added-proxy.js';
+import { isolateByDefault } from '../../scenario/file/commands.js';
 import { findScenario } from '../../scenario/file/find.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
@@ -78,7 +80,8 @@ export interface UpCommandOptions extends WrittenPackages, Pick<StackOptions, 'c
  */
 export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
   const { stack: named, userOptions } = await chooseStack(options);
-  const { topology, settings } = await resolveStack(named);
+  // The user, or a run that attaches, may run any command on it.
+  const { topology, settings } = await resolveStack(isolateByDefault(named));
   (await dumpNeedsOf(named)).warnings.forEach(notify);
   if (named.background) notify('left out: the background load, which lasts only as long as a run');
   if (named.changes)
@@ -134,7 +137,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     if (named.firstLeader !== undefined) await makeLeader(cluster, named.firstLeader, signal);
     passwordFile = writePasswordFile(cluster);
     tls = writeTlsFiles(cluster, passwordFile);
-    storeKeptStack(cluster, settings, formatStackOptions(options));
+    storeKeptStack(cluster, settings, formatStackOptions(options), await topologyOf({ ...named, isolated: false }));
   } catch (error) {
     // It is kept: no sweep would remove it.
     await removeStack(engine, cluster.runId);

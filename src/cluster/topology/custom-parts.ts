@@ -7,6 +7,7 @@ import { Cache } from '../../core/cache.js';
 import { UsageError } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
 import { isDcs } from '../components/dcs-models.js';
+import { isCommandSetting } from '../components/patroni/secret-settings.js';
 import { hasSites } from '../components/sites.js';
 import type { StackPlan } from './add-ons/add-on.js';
 import { addOnsOf, addOnsShape } from './add-ons/registry.js';
@@ -15,6 +16,7 @@ import { readCompose } from './compose-services.js';
 import { isProxy, withCustomHaproxy } from './custom-haproxy.js';
 import { withPgbouncer, withPgbouncerInFront } from './custom-pgbouncer.js';
 import { layoutSchema, type Layout } from './layout.js';
+import { listPassThrough, passThroughOf, type WrittenPassThrough } from './pass-through-settings.js';
 import { programsSchema, type Program } from './programs/program.js';
 import { withContainers } from './programs/with-containers.js';
 import { copyAs, resized, type StackServices } from './resize.js';
@@ -56,12 +58,12 @@ export const customPartsShape = {
     .boolean()
     .optional()
     .describe(
-      'No container can connect to outside the stack. The default for an import and for data; always with a layout.',
+      'No container can connect to outside the stack. The default for your own files, data or commands; always with a layout.',
     ),
   ...addOnsShape,
 };
 
-export interface CustomParts extends TwinKeys {
+export interface CustomParts extends TwinKeys, Omit<WrittenPassThrough, keyof TwinKeys> {
   nodes?: number | undefined;
   dcsNodes?: number | undefined;
   haproxy?: string | undefined;
@@ -73,11 +75,19 @@ export interface CustomParts extends TwinKeys {
   changes?: readonly Change[] | undefined;
 }
 
-/** Whether a stack is cut off from the outside: files and data from production may name its servers. */
+/** Whether a stack is cut off from the outside: files, data and commands from production may name its servers. */
 export function isIsolated(stack: CustomParts): boolean {
   // The other changes are keys of a scenario that a stack file has replaced.
   const isImported = stack.changes?.some(({ was }) => !was.startsWith('stack.'));
-  return layoutOf(stack) !== undefined || (stack.isolated ?? [isImported, stack.data, stack.background].some(Boolean));
+  const reasons = [isImported, stack.data, stack.background, hasOutwardSetting(stack)];
+  return layoutOf(stack) !== undefined || (stack.isolated ?? reasons.some(Boolean));
+}
+
+/** Whether a setting is a command, or names a server to replicate from. */
+function hasOutwardSetting({ patroni, postgresql, local }: CustomParts): boolean {
+  const settings = passThroughOf({ patroni, postgresql, local });
+  const names = Object.keys(settings ? listPassThrough(settings) : {});
+  return names.some((name) => isCommandSetting(name) || /conninfo$|^standby_cluster\.host$/i.test(name));
 }
 
 /** Programs need the fixed addresses of a layout, even an empty one. */

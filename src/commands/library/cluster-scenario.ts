@@ -1,5 +1,6 @@
 import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
+import { isolateByDefault } from '../../scenario/file/commands.js';
 import { scenarioFrom } from '../../scenario/file/load.js';
 import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
@@ -44,7 +45,9 @@ export async function clusterScenario(options: ClusterOptions): Promise<{ scenar
   const scenario = await loadToRun(input, { ...choices, ...forTest, checksVersions: true });
   const testExpects = Object.entries(expect ?? {}).flatMap(([key, value]) => (acceptsAll(value) ? [] : key));
   if (request.stack.rtoMs !== undefined) testExpects.push('writeOutage');
-  return { scenario: { ...scenario, expect: expecting.scenario.expect, testExpects }, request };
+  // Any of the steps to come may be a command.
+  const stack = isolateByDefault(scenario.stack);
+  return { scenario: { ...scenario, stack, expect: expecting.scenario.expect, testExpects }, request };
 }
 
 /** Such an expectation only lifts a default, so no doubt can turn it. */

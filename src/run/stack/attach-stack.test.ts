@@ -32,6 +32,15 @@ it.for([
   await expect(attach(stack)).rejects.toThrow(message);
 });
 
+it('an isolated stack serves a run that needs no isolation, but not the reverse', async () => {
+  const [open, isolated] = await Promise.all([resolve(), resolve({ isolated: true })]);
+  const hashes = { hash: hashTopology(isolated.topology), openHash: hashTopology(open.topology) };
+  const kept = { topology: { name: 'haproxy', ...hashes, isIsolated: true }, settings: open.settings, options: '' };
+  for (const wanted of [open, isolated])
+    expect(() => requireSameStack(kept, { ...wanted, fresh: false })).not.toThrow();
+  await expect(attach({ isolated: true })).rejects.toThrow(/isolation/);
+});
+
 it('it is spared a scenario that needs a new stack', async () => {
   await expect(attach({}, true)).rejects.toThrow(/needs a new stack/);
 });

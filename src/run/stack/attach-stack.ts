@@ -55,7 +55,7 @@ export async function attachStack(
     ...found.nodes[index],
     ports: new Map(Object.entries(node.ports)),
   }));
-  const cluster = { ...kept.cluster, topology, nodes };
+  const cluster = { ...kept.cluster, topology: { ...topology, isIsolated: kept.topology.isIsolated }, nodes };
   await requireRunning(engine, cluster);
   await restoreAfterKilledRun(kept);
   const journal = new Journal(user, engine.place);
@@ -122,7 +122,9 @@ export function requireSameStack(
     .filter((name) => JSON.stringify(kept.settings[name]) !== JSON.stringify(settings[name]))
     .map((name) => `${name} ${JSON.stringify(settings[name] ?? 'unset')}`);
   if (topology.name !== kept.topology.name) differing.unshift(`the topology ${topology.name}`);
-  else if (hashTopology(topology) !== kept.topology.hash) differing.unshift('other nodes, programs or add-ons');
+  else if (topology.isIsolated && !kept.topology.isIsolated) differing.unshift('isolation');
+  else if (![kept.topology.hash, kept.topology.openHash].includes(hashTopology(topology)))
+    differing.unshift('other nodes, programs or add-ons');
   if (differing.length === 0) return;
   const started = `patroni-chaos up ${kept.options}`.trimEnd();
   throw new OtherStackError(`it needs another stack than the running one: ${differing.slice(0, 3).join(', ')}`, {

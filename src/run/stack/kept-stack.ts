@@ -15,7 +15,8 @@ import { composeProjectOf } from '../../targets/stack/stack.js';
 export interface KeptStack {
   cluster: Omit<Cluster, 'topology' | 'nodes'>;
   nodes: (Omit<StackNode, 'ports'> & { ports: Record<string, PublishedPort> })[];
-  topology: { name: string; hash: string };
+  /** `openHash` is that of the same stack without isolation. */
+  topology: { name: string; hash: string; openHash?: string; isIsolated?: boolean | undefined };
   settings: StackSettings;
   /** The options of `up` that chose the stack, as they were typed. */
   options: string;
@@ -26,15 +27,22 @@ export function locateKeptStack(runId: string): string {
   return join(stateDirectory(), 'stacks', runId.slice(0, 8));
 }
 
+/** `open` is its topology without isolation: a run that needs none may attach too. */
 export function storeKeptStack(
   { topology, nodes, ...cluster }: Cluster,
   settings: StackSettings,
   options: string,
+  open: Topology,
 ): void {
   const kept: KeptStack = {
     cluster,
     nodes: nodes.map((node) => ({ ...node, ports: Object.fromEntries(node.ports) })),
-    topology: { name: topology.name, hash: hashTopology(topology) },
+    topology: {
+      name: topology.name,
+      hash: hashTopology(topology),
+      openHash: hashTopology(open),
+      isIsolated: topology.isIsolated,
+    },
     settings,
     options,
   };

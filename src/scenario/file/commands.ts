@@ -17,6 +17,16 @@ function commandsIn({ steps, stack }: Scenario): string[] {
     .concat(ofData);
 }
 
+/** Isolates a stack of ours on which the user's commands may run, unless it says `isolated: false`. */
+export function isolateByDefault(stack: Scenario['stack']): Scenario['stack'] {
+  return stack.project ? stack : { ...stack, isolated: stack.isolated ?? true };
+}
+
+/** Whether a step runs SQL or a command, or puts a command into a setting. */
+export function hasCommandStep({ steps }: Pick<Scenario, 'steps'>): boolean {
+  return actionSteps(steps).some(({ action }) => action.isCommand);
+}
+
 function imagesIn({ clients }: Scenario): string[] {
   return clientsOf(clients).flatMap(({ name, image }) => (image ? `the image of the client ${name}` : []));
 }

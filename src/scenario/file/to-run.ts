@@ -4,6 +4,7 @@ import { ROUTE_LOAD } from '../../core/connection-bounds.js';
 import { UsageError } from '../../core/errors.js';
 import { loadTopology, topologyOf } from '../../cluster/topology/topology.js';
 import { routeIssues } from './checks/routes.js';
+import { hasCommandStep, isolateByDefault } from './commands.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
 import { loadScenarioFile, scenarioFrom, type Chosen } from './load.js';
 import type { Scenario, ScenarioInput } from './schema.js';
@@ -56,6 +57,7 @@ export async function loadToRun(
   if (profile !== undefined) scenario.stack.profile = profile;
   scenario.stack = await applySettings(scenario, { settings, furtherSettings }, options.checksVersions);
   refuseMasked(loaded);
+  if (!builtIn && hasCommandStep(scenario)) scenario.stack = isolateByDefault(scenario.stack);
   if (userOptions) scenario.userOptions = { ...scenario.userOptions, ...userOptions };
   const { rtoMs, rpoMs } = scenario.userOptions ?? {};
   if (builtIn && (rtoMs ?? rpoMs) !== undefined) makeWorstCase(scenario);

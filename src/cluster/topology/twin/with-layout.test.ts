@@ -115,6 +115,12 @@ it('gives the servers of HAProxy addresses within the subnet', async () => {
 it.each<[Stack, boolean]>([
   [{ nodes: 2 }, false],
   [{ data: ['1GB'] }, true],
+  [{ postgresql: { work_mem: '8MB' } }, false],
+  [{ postgresql: { Archive_Command: 'wal-g wal-push %p' } }, true],
+  [{ postgresql: { archive_command: 'wal-g wal-push %p' }, isolated: false }, false],
+  [{ patroni: { postgresql: { callbacks: { on_role_change: 'curl db.example' } } } }, true],
+  [{ patroni: { standby_cluster: { host: 'db.example' } } }, true],
+  [{ local: { patroni2: { recovery_conf: { restore_command: 'wal-g wal-fetch %f %p' } } } }, true],
   [{ data: ['1GB'], isolated: false }, false],
   [{ layout: { nodes: {} }, isolated: false }, true],
   [{ changes: [{ at: 'db1.yml:1', was: 'scope', why: 'changed' }] }, true],
