@@ -91,7 +91,7 @@ services:
       ETCD_NAME: etcd1
       ETCD_ADVERTISE_CLIENT_URLS: http://etcd1:2379
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://etcd1:2380
-    ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_ETCD1:-23791}:2379']
+    ports: ['127.0.0.1:${PATRONI_CHAOS_PORT_ETCD1:-23791}:2379']
     volumes: ['etcd1:/var/lib/etcd']
   etcd2:
     <<: *etcd
@@ -101,7 +101,7 @@ services:
       ETCD_NAME: etcd2
       ETCD_ADVERTISE_CLIENT_URLS: http://etcd2:2379
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://etcd2:2380
-    ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_ETCD2:-23792}:2379']
+    ports: ['127.0.0.1:${PATRONI_CHAOS_PORT_ETCD2:-23792}:2379']
     volumes: ['etcd2:/var/lib/etcd']
   etcd3:
     <<: *etcd
@@ -111,7 +111,7 @@ services:
       ETCD_NAME: etcd3
       ETCD_ADVERTISE_CLIENT_URLS: http://etcd3:2379
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://etcd3:2380
-    ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_ETCD3:-23793}:2379']
+    ports: ['127.0.0.1:${PATRONI_CHAOS_PORT_ETCD3:-23793}:2379']
     volumes: ['etcd3:/var/lib/etcd']
 
   patroni1:
@@ -119,21 +119,21 @@ services:
     hostname: patroni1
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI1_PG:-54321}:5432'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI1_REST:-8081}:8008'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_PATRONI1_REST:-8081}:8008'
     volumes: ['patroni1:/var/lib/postgresql']
   patroni2:
     <<: *patroni
     hostname: patroni2
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI2_PG:-54322}:5432'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI2_REST:-8082}:8008'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_PATRONI2_REST:-8082}:8008'
     volumes: ['patroni2:/var/lib/postgresql']
   patroni3:
     <<: *patroni
     hostname: patroni3
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI3_PG:-54323}:5432'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI3_REST:-8083}:8008'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_PATRONI3_REST:-8083}:8008'
     volumes: ['patroni3:/var/lib/postgresql']
 
   haproxy:
@@ -142,7 +142,7 @@ services:
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_RW:-5000}:5000'
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_RO:-5001}:5001'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_STATS:-7000}:7000'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_HAPROXY_STATS:-7000}:7000'
 
   # Not started with the stack. Image of the short-lived helpers that faults run in another container's namespaces.
   tools:

@@ -48,17 +48,17 @@ services:
   consul1:
     <<: *consul
     hostname: consul1
-    ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_CONSUL1:-8501}:8500']
+    ports: ['127.0.0.1:${PATRONI_CHAOS_PORT_CONSUL1:-8501}:8500']
     volumes: ['consul1:/var/lib/consul']
   consul2:
     <<: *consul
     hostname: consul2
-    ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_CONSUL2:-8502}:8500']
+    ports: ['127.0.0.1:${PATRONI_CHAOS_PORT_CONSUL2:-8502}:8500']
     volumes: ['consul2:/var/lib/consul']
   consul3:
     <<: *consul
     hostname: consul3
-    ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_CONSUL3:-8503}:8500']
+    ports: ['127.0.0.1:${PATRONI_CHAOS_PORT_CONSUL3:-8503}:8500']
     volumes: ['consul3:/var/lib/consul']
 
   patroni1:

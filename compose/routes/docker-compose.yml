@@ -112,7 +112,7 @@ services:
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_LAB_B_RW:-5010}:5000'
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_LAB_B_RO:-5011}:5001'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_LAB_B_STATS:-7010}:7000'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_HAPROXY_LAB_B_STATS:-7010}:7000'
 
   haproxy-no-shutdown:
     extends: { file: ../haproxy-service.yml, service: haproxy }
@@ -122,7 +122,7 @@ services:
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_NO_SHUTDOWN_RW:-5020}:5000'
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_NO_SHUTDOWN_RO:-5021}:5001'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_NO_SHUTDOWN_STATS:-7020}:7000'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_HAPROXY_NO_SHUTDOWN_STATS:-7020}:7000'
 
   # As patroni-routing-bench has it, `inter 2s fall 3 rise 2`: fastinter and downinter are as inter where they are unset.
   haproxy-bench:
@@ -138,7 +138,7 @@ services:
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_BENCH_RW:-5030}:5000'
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_BENCH_RO:-5031}:5001'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_BENCH_STATS:-7030}:7000'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_HAPROXY_BENCH_STATS:-7030}:7000'
 
   # HAProxy in front of the PgBouncer of each database host.
   haproxy-pgbouncer:
@@ -149,7 +149,7 @@ services:
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_PGBOUNCER_RW:-5040}:5000'
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_PGBOUNCER_RO:-5041}:5001'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_PGBOUNCER_STATS:-7040}:7000'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_HAPROXY_PGBOUNCER_STATS:-7040}:7000'
 
   pgbouncer-haproxy:
     <<: *pgbouncer
@@ -182,7 +182,7 @@ services:
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_VIP1_RW:-5060}:5000'
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_VIP1_RO:-5061}:5001'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_VIP1_STATS:-7060}:7000'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_HAPROXY_VIP1_STATS:-7060}:7000'
   haproxy-vip2:
     extends: { file: ../haproxy-service.yml, service: haproxy }
     <<: *keepalived
@@ -194,7 +194,7 @@ services:
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_VIP2_RW:-5070}:5000'
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_VIP2_RO:-5071}:5001'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_VIP2_STATS:-7070}:7000'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_HAPROXY_VIP2_STATS:-7070}:7000'
 
 networks:
   cluster:

@@ -37,17 +37,17 @@ services:
   zookeeper1:
     <<: *zookeeper
     hostname: zookeeper1
-    ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_ZOOKEEPER1:-21811}:2181']
+    ports: ['127.0.0.1:${PATRONI_CHAOS_PORT_ZOOKEEPER1:-21811}:2181']
     volumes: ['zookeeper1:/var/lib/zookeeper']
   zookeeper2:
     <<: *zookeeper
     hostname: zookeeper2
-    ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_ZOOKEEPER2:-21812}:2181']
+    ports: ['127.0.0.1:${PATRONI_CHAOS_PORT_ZOOKEEPER2:-21812}:2181']
     volumes: ['zookeeper2:/var/lib/zookeeper']
   zookeeper3:
     <<: *zookeeper
     hostname: zookeeper3
-    ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_ZOOKEEPER3:-21813}:2181']
+    ports: ['127.0.0.1:${PATRONI_CHAOS_PORT_ZOOKEEPER3:-21813}:2181']
     volumes: ['zookeeper3:/var/lib/zookeeper']
 
   patroni1:
@@ -65,7 +65,7 @@ services:
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_RW:-5432}:5432'
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_RO:-5001}:5001'
-      - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_STATS:-7000}:7000'
+      - '127.0.0.1:${PATRONI_CHAOS_PORT_HAPROXY_STATS:-7000}:7000'
 
 networks:
   cluster:

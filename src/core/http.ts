@@ -5,6 +5,7 @@ import { connect as connectTls, createSecureContext, type SecureContext, type Se
 
 /** Where something listens. */
 export interface Endpoint {
+  /** As in libpq, it may be a path: that of the Unix socket of a tunnel. `port` is then the one at the other end. */
   host: string;
   port: number;
 }
@@ -31,6 +32,21 @@ interface HttpAnswer extends HttpResponse {
   headers: IncomingHttpHeaders;
 }
 
+/** Whether a host is the path of a Unix socket. */
+export function isSocketPath(host: string): boolean {
+  return host.startsWith('/');
+}
+
+/** The options of `net.connect` for an endpoint. */
+export function socketOptionsOf({ host, port }: Endpoint): Endpoint | { path: string } {
+  return isSocketPath(host) ? { path: host } : { host, port };
+}
+
+/** The same for `http.request`, where `path` has another meaning. */
+function requestOptionsOf({ host, port }: Endpoint): Endpoint & { socketPath?: string } {
+  return isSocketPath(host) ? { host: 'localhost', port, socketPath: host } : { host, port };
+}
+
 /** Keeps connections open where the server allows it: the observers ask several times a second. */
 const agent = new Agent({ keepAlive: true, maxSockets: 8 });
 const tlsAgent = new TlsAgent({ keepAlive: true, maxSockets: 8 });
@@ -45,7 +61,8 @@ export function get(endpoint: HttpEndpoint, path: string, timeoutMs: number): Pr
  * as Patroni's: takes half the CPU time of `get`. The caller has to notice where a body has been cut off.
  */
 export function getOnce(endpoint: HttpEndpoint, path: string, timeoutMs: number): Promise<HttpResponse> {
-  const { host, port, authorization } = endpoint;
+  const { authorization } = endpoint;
+  const { host, port } = requestOptionsOf(endpoint);
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     const socket = connected(endpoint);
@@ -65,8 +82,8 @@ export function getOnce(endpoint: HttpEndpoint, path: string, timeoutMs: number)
 
 function connected({ host, port, tls }: HttpEndpoint): Socket {
   return tls
-    ? connectTls({ host, port, ...tls, secureContext: contextOf(tls), ...serverName(host) })
-    : connect({ host, port });
+    ? connectTls({ ...socketOptionsOf({ host, port }), ...tls, secureContext: contextOf(tls), ...serverName(host) })
+    : connect(socketOptionsOf({ host, port }));
 }
 
 const contexts = new WeakMap<HttpTls, SecureContext>();
@@ -80,7 +97,7 @@ function contextOf(tls: HttpTls): SecureContext {
 
 /** The name for a proxy that serves several (SNI); it must not be an address. */
 function serverName(host: string): { servername?: string } {
-  return isIP(host) === 0 ? { servername: host } : {};
+  return isIP(host) === 0 && !isSocketPath(host) ? { servername: host } : {};
 }
 
 /** The response in the text of a connection; null without a status line and a blank line after the headers. */
@@ -104,7 +121,16 @@ export async function* askForLines(
 ): AsyncGenerator<string> {
   const headers = authorization === undefined ? {} : { authorization };
   const method = body === undefined ? 'GET' : 'POST';
-  const options = { host, port, path, method, headers, signal, agent: false, ...tls, ...serverName(host) };
+  const options = {
+    ...requestOptionsOf({ host, port }),
+    path,
+    method,
+    headers,
+    signal,
+    agent: false,
+    ...tls,
+    ...serverName(host),
+  };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     (tls ? requestTls : requestPlain)(options, resolve).on('error', reject).end(body);
   });
@@ -148,7 +174,7 @@ function ask(
       ...(body === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) }),
       ...(authorization === undefined ? {} : { authorization }),
     };
-    const to = { host, port, path, method, headers };
+    const to = { ...requestOptionsOf({ host, port }), path, method, headers };
     const options = tls ? { ...to, agent: tlsAgent, ...tls, ...serverName(host) } : { ...to, agent };
     const asked = (tls ? requestTls : requestPlain)(options, (response) => {
       const chunks: Buffer[] = [];

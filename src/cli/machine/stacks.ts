@@ -15,6 +15,7 @@ import { pinPatroniSource } from '../../infra/images/patroni-source.js';
 import { forgetLab } from '../../targets/lab/files.js';
 import { newRunOwner, reasonToLeave, runLabelOf } from '../../infra/docker/labels.js';
 import { composeProjectOf, removeStack } from '../../targets/stack/stack.js';
+import { withPublishedPorts } from '../../targets/stack/engine-tunnel.js';
 import { NoClusterError } from '../../targets/stack/no-cluster.js';
 import { locateProblems } from '../../run/stack/locate-problems.js';
 import { bringUpWatched } from '../../run/stack/start-stack.js';
@@ -118,6 +119,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
       return failWithoutBridge(error);
     })
     .finally(() => journal.discard());
+  const published = withPublishedPorts(cluster);
   let passwordFile: string;
   let tls: TlsFiles | undefined;
   try {
@@ -137,7 +139,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     if (named.firstLeader !== undefined) await makeLeader(cluster, named.firstLeader, signal);
     passwordFile = writePasswordFile(cluster);
     tls = writeTlsFiles(cluster, passwordFile);
-    storeKeptStack(cluster, settings, formatStackOptions(options), await topologyOf({ ...named, isolated: false }));
+    storeKeptStack(published, settings, formatStackOptions(options), await topologyOf({ ...named, isolated: false }));
   } catch (error) {
     // It is kept: no sweep would remove it.
     await removeStack(engine, cluster.runId);
@@ -145,7 +147,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     throw error;
   }
   const [containers, leader] = await Promise.all([nameContainers(engine, cluster), findLeader(cluster)]);
-  const nodes = cluster.nodes.map(({ name, role, ports }) => ({
+  const nodes = published.nodes.map(({ name, role, ports }) => ({
     name,
     role,
     container: containers[name],
@@ -162,7 +164,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     nodes,
   };
   if (options.json) return { exitCode: ExitCode.pass, stdout: formatJson(found) };
-  const running = { cluster, containers, leader, upMs: times.streamingMs, passwordFile, tls, options };
+  const running = { cluster: published, containers, leader, upMs: times.streamingMs, passwordFile, tls, options };
   return { exitCode: ExitCode.pass, stdout: describeRunningStack(running) };
 }
 

@@ -84,13 +84,18 @@ function formatSections(commands: Record<string, string[]>): string[] {
 
 function listContainers({ cluster: { nodes }, containers }: RunningStack): string[] {
   const hosts = new Set(nodes.flatMap(({ ports }) => [...ports.values()].map(({ host }) => host)));
+  const isClosed = (host: string): boolean => hosts.size > 1 && host === '127.0.0.1';
+  const open = [...hosts].filter((host) => !isClosed(host));
   const width = Math.max(...Object.values(containers).map(({ length }) => length));
   const rows = nodes.flatMap(({ name, ports }) => {
-    const pairs = [...ports.values()].map(({ container, port }) => `${container} → ${port}`);
+    const pairs = [...ports.values()].map(
+      ({ container, host, port }) => `${container} → ${port}${isClosed(host) ? '*' : ''}`,
+    );
     const lines = wrap(pairs.join(', '), WIDTH - width - 4, pairs);
     return lines.map((line, index) => [index === 0 ? (containers[name] ?? name) : '', line]);
   });
-  return [['container', `its port → port on ${[...hosts].join(', ')}`], ...rows].map(([left = '', right]) =>
+  const legend = open.length < hosts.size ? [['', "* only on 127.0.0.1 of the engine's machine"]] : [];
+  return [['container', `its port → port on ${open.join(', ')}`], ...rows, ...legend].map(([left = '', right]) =>
     `  ${left.padEnd(width)}  ${right}`.trimEnd(),
   );
 }

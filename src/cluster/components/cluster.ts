@@ -50,6 +50,8 @@ export interface PublishedPort extends HttpEndpoint {
   login?: { user: string; password: string };
   /** Where it leads, if it is a tunnel through ssh or a pod. That ends with this process. */
   tunnel?: { ref: Extract<NodeRef, { via: 'ssh' | 'kube' }>; address: string; port: number };
+  /** Its number on the loopback of the engine's machine, if `port` is that of a tunnel to there. */
+  enginePort?: number;
 }
 
 export interface Credentials {

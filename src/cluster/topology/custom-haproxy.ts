@@ -113,9 +113,14 @@ function clientsOf(proxies: readonly Service[], compose: StackServices['compose'
 
 const BIND = '${PATRONI_CHAOS_BIND:-127.0.0.1}';
 
+/** These may need no login, so no other machine gets them (targets/stack/engine-tunnel.ts). */
+const ON_LOOPBACK = ['rest', 'client', 'stats'];
+
 /** The ports of a service as its compose file has them. */
 export function publishedPorts(ports: Service['ports']): string[] {
-  return Object.values(ports).map(({ container, env }) => `${BIND}:\${${env}}:${container}`);
+  return Object.entries(ports).map(
+    ([name, { container, env }]) => `${ON_LOOPBACK.includes(name) ? '127.0.0.1' : BIND}:\${${env}}:${container}`,
+  );
 }
 
 /** The ports of an HAProxy with that file. Its statistics get one that the file leaves free. */

@@ -15,6 +15,7 @@ import { remotesOf } from '../../infra/remote/remotes.js';
 import { forgetJournal, Journal, openEntries } from '../../scenario/faults/journal.js';
 import { undoOfEndedRun } from '../../scenario/faults/undo/registry.js';
 import { discover } from '../../targets/stack/discover.js';
+import { reachPorts } from '../../targets/stack/engine-tunnel.js';
 import { reconfigure } from '../config/reconfigure.js';
 import { readStoredConfig, restoreConfig } from '../config/restore-config.js';
 import { findKeptStack, hashTopology, locateKeptStack, type KeptStack } from './kept-stack.js';
@@ -41,7 +42,7 @@ export async function attachStack(
 ): Promise<RunningStack> {
   const { topology, settings, signal } = request;
   const engine = requireDocker(request.engine, 'a running stack');
-  const kept = await findKeptStack(engine, request.name);
+  const kept = await reachKeptStack(engine, await findKeptStack(engine, request.name));
   requireSameStack(kept, request);
   const { runId } = kept.cluster;
   // A label of this process: `heal` takes the faults of a journal for left over once its process is dead.
@@ -76,7 +77,7 @@ export async function attachStack(
 
 /** Undoes what killed runs left on the stack of `up`, as the next run there would. */
 export async function healKeptStack(engine: Engine, log: Log): Promise<void> {
-  const kept = await findKeptStack(engine);
+  const kept = await reachKeptStack(engine, await findKeptStack(engine));
   const { signal } = new AbortController();
   const release = await leaseStack(kept.cluster.runId, runLabelOf(newRunOwner(false)), { signal, log });
   try {
@@ -85,6 +86,16 @@ export async function healKeptStack(engine: Engine, log: Log): Promise<void> {
   } finally {
     release();
   }
+}
+
+/** The same stack, with ports that this process reaches. */
+async function reachKeptStack(engine: Engine, kept: KeptStack): Promise<KeptStack> {
+  const nodes = await reachPorts(engine, { runId: kept.cluster.runId, nodes: listNodes(kept) });
+  return { ...kept, nodes: nodes.map((node) => ({ ...node, ports: Object.fromEntries(node.ports) })) };
+}
+
+function listNodes({ nodes }: KeptStack): StackNode[] {
+  return nodes.map((node) => ({ ...node, ports: new Map(Object.entries(node.ports)) }));
 }
 
 /** The dynamic configuration that a run has found. The file is there until that run has ended in order. */
@@ -100,10 +111,8 @@ async function restoreAfterKilledRun(kept: KeptStack): Promise<void> {
 }
 
 /** The Patroni nodes of the first site. Another site has a configuration of its own. */
-function listMembers({ nodes }: KeptStack): StackNode[] {
-  const members = patroniNodes({
-    nodes: nodes.map((node) => ({ ...node, ports: new Map(Object.entries(node.ports)) })),
-  });
+function listMembers(kept: KeptStack): StackNode[] {
+  const members = patroniNodes({ nodes: listNodes(kept) });
   return members.filter(({ site }) => site === members[0]?.site);
 }
 

@@ -2,6 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { PublishedPort } from '../../cluster/components/cluster.js';
 import type { AskedPort, AskedProgram, ProgramName } from '../../cluster/components/host.js';
+import { isSocketPath, socketOptionsOf, type Endpoint } from '../../core/http.js';
 import { tunnelTo } from '../../infra/remote/kube/tunnel.js';
 import { connectionTo } from '../../infra/remote/ssh/connection.js';
 
@@ -36,12 +37,22 @@ export function isAnswering({ name, ports }: AskedProgram): Promise<boolean> {
 export async function reached(place: AskedPort): Promise<AskedPort> {
   const { tunnel } = place;
   if (!tunnel) return place;
-  const way = tunnel.ref.via === 'kube' ? tunnelTo(tunnel.ref) : connectionTo(tunnel.ref);
-  return { ...place, port: await way.tunnel(tunnel.address, tunnel.port) };
+  return { ...place, ...(await openTunnel(tunnel, isSocketPath(place.host))) };
+}
+
+/** Our end of a tunnel: a port of the loopback, or a Unix socket that only this user can reach. */
+export async function openTunnel(
+  { ref, address, port }: NonNullable<PublishedPort['tunnel']>,
+  isPrivate = false,
+): Promise<Endpoint> {
+  const way = ref.via === 'kube' ? tunnelTo(ref) : connectionTo(ref);
+  if (isPrivate) return { host: await way.privateTunnel(address, port), port };
+  return { host: '127.0.0.1', port: await way.tunnel(address, port) };
 }
 
 async function ask({ host, port, hasTls }: AskedPort, question: string | Buffer): Promise<void> {
-  const socket: Socket = hasTls ? connectTls({ host, port, rejectUnauthorized: false }) : connect({ host, port });
+  const to = socketOptionsOf({ host, port });
+  const socket: Socket = hasTls ? connectTls({ ...to, rejectUnauthorized: false }) : connect(to);
   const deadline = setTimeout(() => socket.destroy(), ANSWER_MS);
   socket.once('close', () => clearTimeout(deadline));
   await new Promise<void>((resolve, reject) => {

@@ -8,6 +8,7 @@ import type { Endpoint } from '../../core/http.js';
 import type { NodeRef, Remote } from '../../infra/remote/remote.js';
 import { connectionTo, type Login } from '../../infra/remote/ssh/connection.js';
 import { sshRemote } from '../../infra/remote/ssh/remote.js';
+import { openTunnel } from './answer.js';
 import { surveyHost, type HostProgram, type HostSurvey, type Listener } from './survey.js';
 
 /** The options `--ssh` and `--ssh-config`. */
@@ -30,10 +31,13 @@ export interface Host extends HostSurvey {
   /** A container whose image cannot run our scripts. It may still have `cat`. */
   lacksShell?: boolean;
   /** Where this machine reaches a port of the host: directly if `answers` says that it can, else through a tunnel. */
-  reach: (listener: Listener, answers?: (at: Endpoint) => Promise<boolean>) => Promise<PublishedPort>;
+  reach: (listener: Wanted, answers?: (at: Endpoint) => Promise<boolean>) => Promise<PublishedPort>;
   /** A tunnel to an address as the host reaches it, such as its own loopback. */
-  tunnel: (listener: Listener) => Promise<PublishedPort>;
+  tunnel: (listener: Wanted) => Promise<PublishedPort>;
 }
+
+/** A port to connect to. With `isPrivate`, a tunnel serves only this user: what listens there may need no login. */
+type Wanted = Listener & { isPrivate?: boolean };
 
 type HostRef = Extract<NodeRef, { via: 'ssh' }>;
 
@@ -77,19 +81,14 @@ async function openHost(ref: HostRef): Promise<Host> {
   const resolved = hostname === undefined ? [] : await lookup(hostname, { all: true }).catch(() => []);
   const own = login.serverAddress;
   const isNear = resolved.some(({ address }) => address === own) && survey.addresses.includes(own);
-  const tunnel = async ({ address: given, port }: Listener): Promise<PublishedPort> => {
-    const address = given === '*' ? '127.0.0.1' : given;
-    return {
-      host: '127.0.0.1',
-      port: await connection.tunnel(address, port),
-      container: port,
-      tunnel: { ref, address, port },
-    };
+  const tunnel: Host['tunnel'] = async ({ address: given, port, isPrivate }) => {
+    const to = { ref, address: given === '*' ? '127.0.0.1' : given, port };
+    return { ...(await openTunnel(to, isPrivate)), container: port, tunnel: to };
   };
-  const reach: Host['reach'] = async ({ address, port }, answers = accepts) =>
+  const reach: Host['reach'] = async ({ address, port, isPrivate = false }, answers = accepts) =>
     isNear && (address === '*' || address === own) && (await answers({ host: own, port }))
       ? { host: own, port, container: port }
-      : tunnel({ address, port });
+      : tunnel({ address, port, isPrivate });
   return {
     ...survey,
     name: ref.id.replace(/^ssh:\/\//, '').replace(/^.*@/, ''),

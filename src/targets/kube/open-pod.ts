@@ -1,5 +1,6 @@
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
+import { openTunnel } from '../inspect/answer.js';
 import type { Host } from '../inspect/connect.js';
 import { surveyHost } from '../inspect/survey.js';
 import { ask } from '../../infra/remote/kube/api.js';
@@ -70,11 +71,11 @@ async function openContainer(access: KubeAccess, pod: Pod, container: Container)
   if (pod.spec.shareProcessNamespace && (await remote.exec(isOwn, { timeoutMs: timeout('answer') })).exitCode !== 0)
     return undefined;
   const ip = pod.status.podIP ?? '';
-  const tunnel: Host['tunnel'] = async ({ address: given, port }) => {
+  const tunnel: Host['tunnel'] = async ({ address: given, port, isPrivate }) => {
     const address = { '*': '127.0.0.1', [ip]: OWN_ADDRESS }[given] ?? given;
     await tunnelTo(ref).start();
-    const local = await tunnelTo(ref).tunnel(address, port);
-    return { host: '127.0.0.1', port: local, container: port, tunnel: { ref, address, port } };
+    const to = { ref, address, port };
+    return { ...(await openTunnel(to, isPrivate)), container: port, tunnel: to };
   };
   return {
     ...{ name, ref, remote, pod, container, listeners, tunnel, reach: tunnel },

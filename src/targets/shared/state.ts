@@ -68,5 +68,5 @@ export async function reopened(port: PublishedPort): Promise<PublishedPort | und
     'a tunnel',
     timeout('answer'),
   ).catch(() => undefined);
-  return way && { ...port, port: way.port };
+  return way && { ...port, host: way.host, port: way.port };
 }

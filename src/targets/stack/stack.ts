@@ -5,6 +5,7 @@ import { sleep } from '../../core/wait.js';
 import { EnvironmentError, UsageError } from '../../core/errors.js';
 import { seededRandom } from '../../core/random.js';
 import { composeUp } from './compose.js';
+import { closeTunnel, reachPorts } from './engine-tunnel.js';
 import { discover } from './discover.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { relayPorts } from '../../infra/setup/relay.js';
@@ -119,6 +120,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     await relayPorts(engine, published, runId);
     const plain = {
       ...found,
+      nodes: await reachPorts(engine, { ...found, runId }),
       runId,
       composeProject,
       topology,
@@ -167,6 +169,7 @@ export function composeProjectOf(runId: string): string {
 
 /** Removes all resources of one run from the engine; resources that are already gone are no error. */
 export async function removeStack(engine: Engine, runId: string): Promise<void> {
+  await closeTunnel(runId);
   await removeRuns(engine.docker, await listResources(engine.docker, runId));
 }
 

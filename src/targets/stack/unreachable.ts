@@ -14,18 +14,19 @@ const LOOK_EVERY_MS = 500;
 const FAILURES_IN_A_ROW = 3;
 
 /**
- * Waits until the published port of a member's REST API accepts a connection.
- * @throws EnvironmentError `STACK_UNREACHABLE` if it does not, although Patroni accepts one inside its container.
+ * Waits until the published port of a member's REST API accepts a connection; where a tunnel leads to that, the
+ * port of its PostgreSQL.
+ * @throws EnvironmentError `STACK_UNREACHABLE` if it does not, although the member accepts one inside its container.
  */
 export async function awaitReachable(engine: Engine, member: StackNode, signal: AbortSignal): Promise<void> {
-  const rest = portOf(member, 'rest');
+  const own = portOf(member, portOf(member, 'rest').enginePort === undefined ? 'rest' : 'postgres');
   let failures = 0;
   for (;;) {
-    const failure = await tryConnecting(rest);
+    const failure = await tryConnecting(own);
     if (failure === null) return;
-    failures = (await listensInside(engine, member, rest.container)) ? failures + 1 : 0;
+    failures = (await listensInside(engine, member, own.container)) ? failures + 1 : 0;
     if (failures === FAILURES_IN_A_ROW) {
-      const message = `${member.name} is running, but patroni-chaos cannot reach it at ${rest.host}:${rest.port} (${failure})`;
+      const message = `${member.name} is running, but patroni-chaos cannot reach it at ${own.host}:${own.port} (${failure})`;
       throw new EnvironmentError(message, { code: 'STACK_UNREACHABLE', hint: suggestRemedy(engine) });
     }
     await sleep(LOOK_EVERY_MS, signal);

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { folderOf, type KeyPlace } from '../dcs.js';
 import type { DcsSnapshot } from '../dcs-keys.js';
 import { endpointOf, portOf, type StackNode } from '../cluster.js';
-import { get } from '../../../core/http.js';
+import { get, isSocketPath } from '../../../core/http.js';
 import { Api2Watcher, folderSchema, keysIn, readApi2 } from './api2.js';
 import { ETCD_CLIENT_PORT, pairSchema, postV3, prefixRange } from './gateway.js';
 import { GatewayWatcher } from './gateway-watcher.js';
@@ -40,7 +40,7 @@ export function etcdClient(node: StackNode): WatchClient {
   const Watcher = api === 2 ? Api2Watcher : GatewayWatcher;
   if (tls || login || api) return { watch: (prefix, from) => new Watcher(node, prefix, from), close: () => undefined };
   const client = new Etcd3({
-    hosts: `${host}:${port}`,
+    hosts: isSocketPath(host) ? `unix:${host}` : `${host}:${port}`,
     dialTimeout: 2000,
     // gRPC would send even a connection to loopback through `http_proxy`.
     grpcOptions: { 'grpc.enable_http_proxy': 0 },

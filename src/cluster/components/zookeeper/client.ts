@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { socketOptionsOf } from '../../../core/http.js';
 import { within } from '../../../core/wait.js';
 import { endpointOf, type StackNode } from '../cluster.js';
 import { folderOf, type KeyPlace } from '../dcs.js';
@@ -70,7 +71,7 @@ export async function allZooKeeperKeys(node: StackNode): Promise<string[]> {
 /** Asks for a server's state with `srvr`, one of its commands of four letters. @throws when no answer comes in time. */
 async function askServer(node: StackNode, timeoutMs: number): Promise<string> {
   const { host, port } = endpointOf(node, ZOOKEEPER_PORT);
-  const socket = connect(port, host);
+  const socket = connect(socketOptionsOf({ host, port }));
   try {
     socket.write('srvr');
     return await within(text(socket), `srvr of ${node.name}`, timeoutMs);

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import type { Endpoint } from '../../../core/http.js';
+import { socketOptionsOf, type Endpoint } from '../../../core/http.js';
 import { JuteReader, JuteWriter, Packets } from './jute.js';
 
 /** Operations (ZooDefs.java, OpCode). */
@@ -62,7 +62,7 @@ export class ZooSession {
    * @throws when it is not open in time.
    */
   static async open(endpoint: Endpoint, name: string, timeoutMs: number): Promise<ZooSession> {
-    const session = new ZooSession(connect(endpoint.port, endpoint.host), name, timeoutMs);
+    const session = new ZooSession(connect(socketOptionsOf(endpoint)), name, timeoutMs);
     // Protocol version, newest zxid known, timeout of the session, its id, its password, and not read-only.
     const hello = new JuteWriter().int(0).long(0n).int(10_000).long(0n).buffer(Buffer.alloc(16)).boolean(false);
     await session.send(hello.packet());

@@ -25,7 +25,6 @@ export async function readPods(options: ReadOptions): Promise<HostFacts> {
   await requireRights(access, TO_AUDIT);
   const [{ scope, patronis }, budgets] = await Promise.all([patronisOf(access, name), listBudgets(access)]);
   const hosts = patronis.map(({ host }) => host);
-  // Every user of this machine can connect to a tunnel, and a REST API may have no login.
   const facts = await readHosts(hosts, { ...options, cluster: scope }).finally(() =>
     Promise.all(hosts.map(({ ref }) => tunnelTo(ref).close())),
   );

@@ -12,6 +12,7 @@ import { timeout } from '../../../core/timeouts.js';
 import { within } from '../../../core/wait.js';
 import { formatEndpoint } from '../../../core/route-endpoint.js';
 import { describeFailure } from '../../../core/command-failure.js';
+import { newPrivateSocket } from '../private-socket.js';
 import { LOST } from '../shell.js';
 import { requireSshClient } from './client.js';
 
@@ -69,6 +70,8 @@ export class SshConnection {
   private socket = '';
   /** Local ports by `address:port` on the host. They keep their numbers when the connection is made again. */
   private readonly tunnels = new Map<string, Promise<number>>();
+  /** The same for Unix sockets. */
+  private readonly privateTunnels = new Map<string, Promise<string>>();
   private readonly lostListeners = new Set<() => void>();
 
   constructor(
@@ -96,6 +99,15 @@ export class SshConnection {
     const to = formatEndpoint({ host: address, port });
     const local = this.tunnels.get(to) ?? getPort({ host: '127.0.0.1' }).then((free) => this.forward(free, to));
     this.tunnels.set(to, local);
+    return local;
+  }
+
+  /** As `tunnel`, but the path of a Unix socket that only this user can reach. */
+  async privateTunnel(address: string, port: number): Promise<string> {
+    await this.login();
+    const to = formatEndpoint({ host: address, port });
+    const local = this.privateTunnels.get(to) ?? newPrivateSocket().then((path) => this.forward(path, to));
+    this.privateTunnels.set(to, local);
     return local;
   }
 
@@ -137,8 +149,11 @@ export class SshConnection {
     return ['-F', '/dev/null', '-S', this.socket, '-o', 'ProxyCommand=false', '-o', 'BatchMode=yes'];
   }
 
-  private async forward(local: number, to: string): Promise<number> {
-    const request = [...this.shared(), '-O', 'forward', '-L', `127.0.0.1:${local}:${to}`, 'host'];
+  /** `local` is a port, or the path of a socket, which a lost connection may have left behind. */
+  private async forward<Local extends number | string>(local: Local, to: string): Promise<Local> {
+    if (typeof local === 'string') rmSync(local, { force: true });
+    const from = typeof local === 'string' ? local : `127.0.0.1:${local}`;
+    const request = [...this.shared(), '-O', 'forward', '-L', `${from}:${to}`, 'host'];
     await execa('ssh', request, { timeout: timeout('answer') }).catch((error: unknown) => {
       throw this.unreachable(`no tunnel to ${to}: ${lastOutputLines(error)}`, error);
     });
@@ -157,7 +172,9 @@ export class SshConnection {
     ssh.stderr.on('data', (text: Buffer) => (this.forbidsTunnels ||= FORBIDDEN.test(text.toString())));
     try {
       const login = await within(loginOf(ssh), 'the login', timeout('engineAnswer'));
-      await Promise.all([...this.tunnels].map(async ([to, local]) => this.forward(await local, to)));
+      await Promise.all(
+        [...this.tunnels, ...this.privateTunnels].map(async ([to, local]) => this.forward(await local, to)),
+      );
       if (ssh.exitCode !== null) throw new Error('ssh has exited');
       ssh.once('exit', () => {
         this.opened = undefined;
