@@ -1,11 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { rootCertificates } from 'node:tls';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { AuditResult } from '../../src/audit/result.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS } from './support/cli.js';
-import { drill, labDown, labUp, onHost, startDrill, troubleOf } from './support/lab.js';
+import { drill, labDown, labUp, leaderOf, onHost, startDrill, troubleOf } from './support/lab.js';
 import { tellRun } from '../../src/verdict/judge/testing/tell-run.js';
 
 const DRILL = { timeout: 600_000 };
@@ -23,6 +24,14 @@ beforeAll(async () => {
 afterAll(() => labDown('production'), 120_000);
 
 const onEach = (command: string) => Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, command)));
+
+/** The lab as a machine sees it that has only ssh, so that every connection is a tunnel. */
+function behindProxy(): Lab {
+  const sshConfig = join(lab.folder, 'proxied_config');
+  const proxy = `bash -c 'exec 3<>/dev/tcp/%h/%p; cat <&3 & exec cat >&3'`;
+  writeFileSync(sshConfig, `ProxyCommand ${proxy}\nInclude ${JSON.stringify(lab.sshConfig)}\n`);
+  return { ...lab, sshConfig };
+}
 
 it('says in a dry run that the pooler refuses the superuser, and what to do', DRILL, async () => {
   const tracebacks = () => onEach('sudo -n journalctl -u patroni | grep -c SSLEOFError || true');
@@ -44,12 +53,30 @@ it('measures a switchover at the virtual IP, with an ordinary role', DRILL, asyn
   expect(result.timings.writeOutageMs).toBeGreaterThan(3000);
 });
 
+it('verifies the CA and the name of a certificate through its tunnels', DRILL, async () => {
+  const [own, other] = [join(lab.folder, 'own.crt'), join(lab.folder, 'other.crt')];
+  writeFileSync(own, await onHost(lab, 'db1', 'sudo -n cat /etc/patroni/tls/ca.crt'));
+  writeFileSync(other, rootCertificates[0] ?? '');
+  const verify = (ca: string) => `sslmode=verify-full&sslrootcert=${ca}`;
+  const replica = (await leaderOf(lab)) === 'db1' ? 'db2' : 'db1';
+  const refused = [
+    [['--dsn', `postgresql:///postgres?${verify(other)}`], /cannot log in to PostgreSQL of db\d.* certificate/],
+    [['--via', `${via}?${verify(other)}`], /cannot log in as app through --via .* certificate/],
+    // The proxy on a replica's host leads to the leader, whose certificate has another name.
+    [['--via', `postgresql://app@${replica}:5000/shop?${verify(own)}`], `not for ${replica}`],
+  ] as const;
+  for (const [options, message] of refused) {
+    const { exitCode, stderr } = await startDrill(behindProxy(), ['run', 'switchover', '--dry-run', ...options]);
+    expect([exitCode, stderr]).toEqual([3, expect.stringMatching(message)]);
+  }
+  const logins = ['--dsn', `postgresql:///postgres?${verify(own)}`, '--via', `${via}?${verify(own)}`];
+  const result = await drill(behindProxy(), 'switchover', ...logins);
+  expect(result.verdict, tellRun(result)).toBe('pass');
+});
+
 it('goes on through another host where this machine has only ssh, and the holder is cut off', DRILL, async () => {
   const held = await onEach(`ip -o address show to ${vip}`);
   const holder = lab.hosts.find((_host, index) => held[index] !== '')?.name;
-  const sshConfig = join(lab.folder, 'proxied_config');
-  const proxy = `bash -c 'exec 3<>/dev/tcp/%h/%p; cat <&3 & exec cat >&3'`;
-  writeFileSync(sshConfig, `ProxyCommand ${proxy}\nInclude ${JSON.stringify(lab.sshConfig)}\n`);
   const patronictl = 'sudo -n patronictl -c /etc/patroni/config.yml';
   await onHost(
     lab,
@@ -57,7 +84,7 @@ it('goes on through another host where this machine has only ssh, and the holder
     `${patronictl} list | grep -q '${holder} .* Leader' || ${patronictl} switchover --force --candidate ${holder}`,
   );
   await expect.poll(() => troubleOf(lab), { timeout: 120_000, interval: 2000 }).toEqual([]);
-  const result = await drill({ ...lab, sshConfig }, 'leader-network-loss', '--via', 'postgresql://app@/shop');
+  const result = await drill(behindProxy(), 'leader-network-loss', '--via', 'postgresql://app@/shop');
   expect(result.verdict, tellRun(result)).toBe('pass');
   const [first, second] = result.virtualIps?.[0]?.holders ?? [];
   expect([result.route?.write, first?.node, result.leader.before]).toEqual([`${vip}:5000`, holder, holder]);

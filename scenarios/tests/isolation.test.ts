@@ -54,19 +54,21 @@ it.for([
 );
 
 /** 127.0.0.2 stands for the address at which other machines reach the engine's: ports of 127.0.0.1 are not there. */
-it.for([{ topology: 'haproxy' }, { topology: 'consul' }, { topology: 'zookeeper' }, { programs: [], tls: true }])(
-  'opens only the ports of PostgreSQL to other machines: %j',
-  async (stack, { skip, onTestFinished }) => {
-    const host = '127.0.0.2';
-    skip(!(await connectEngine()).isLocal || process.platform !== 'linux', 'it needs a local engine on Linux');
-    vi.stubEnv('TESTCONTAINERS_HOST_OVERRIDE', host);
-    onTestFinished(() => void vi.unstubAllEnvs());
-    await withTwin({ nodes: 2, ...stack }, async ({ cluster }) => {
-      const open = new Set<string>();
-      for (const [name, { port }] of withPublishedPorts(cluster).nodes.flatMap(({ ports }) => [...ports]))
-        if (await accepts({ host, port })) open.add(name);
-      expect([...open].sort()).toEqual(['postgres', 'readOnly', 'readWrite']);
-      expect(await patroniStatus(nodeOf(cluster, 'patroni1'))).toMatchObject({ state: 'running' });
-    });
-  },
-);
+it.for([
+  { topology: 'haproxy' },
+  { topology: 'consul' },
+  { topology: 'zookeeper' },
+  { layout: { nodes: {} }, tls: true },
+])('opens only the ports of PostgreSQL to other machines: %j', async (stack, { skip, onTestFinished }) => {
+  const host = '127.0.0.2';
+  skip(!(await connectEngine()).isLocal || process.platform !== 'linux', 'it needs a local engine on Linux');
+  vi.stubEnv('TESTCONTAINERS_HOST_OVERRIDE', host);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await withTwin({ nodes: 2, ...stack }, async ({ cluster }) => {
+    const open = new Set<string>();
+    for (const [name, { port }] of withPublishedPorts(cluster).nodes.flatMap(({ ports }) => [...ports]))
+      if (await accepts({ host, port })) open.add(name);
+    expect([...open].sort()).toEqual(['postgres', 'readOnly', 'readWrite']);
+    expect(await patroniStatus(nodeOf(cluster, 'patroni1'))).toMatchObject({ state: 'running' });
+  });
+});

@@ -1,4 +1,5 @@
 import type { Endpoint } from './http.js';
+import type { TlsNeed } from './libpq/tls-need.js';
 
 /** libpq's target_session_attrs, the values that a route may ask for. */
 export const SESSION_ATTRIBUTES = ['any', 'read-write'] as const;
@@ -9,7 +10,7 @@ export interface RouteHost extends Endpoint {
   /** The name of the node, as it names itself; absent where it is not known. */
   name?: string;
   /** Where it is decided for this host: whether sessions have TLS. */
-  needsTls?: boolean;
+  needsTls?: TlsNeed;
 }
 
 /** "db1:6432", "[::1]:6432" */

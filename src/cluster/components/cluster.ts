@@ -9,6 +9,7 @@ import type { RunStart } from '../../history/events.js';
 import type { Topology } from './topology-schema.js';
 import type { StackTls } from './tls.js';
 import type { RunningProgram } from './host.js';
+import type { ServerCheck, TlsNeed } from '../../core/libpq/tls-need.js';
 
 export type NodeRole = 'patroni' | DcsName | ProxyName | 'client' | ConsumerName;
 
@@ -29,6 +30,8 @@ export interface StackNode {
   ip: string;
   /** Of a member of the DCS on a user's host: all addresses there, any of which its peers may know it by. */
   addresses?: readonly string[];
+  /** Of a member on a user's host or pod: the names of that host, one of which its certificate may have. */
+  hostNames?: readonly string[];
   /** Its published ports by the names that the topology gives them: postgres, rest, client … */
   ports: ReadonlyMap<string, PublishedPort>;
   /** Known on a host, and in a container of the user's that has systemd or several programs. */
@@ -43,7 +46,7 @@ export interface StackNode {
 export interface PublishedPort extends HttpEndpoint {
   container: number;
   /** Of a proxy in a user's cluster: whether sessions of PostgreSQL have TLS there. */
-  needsTls?: boolean;
+  needsTls?: TlsNeed;
   /** Of a twin's etcd: the API in which Patroni has its keys. The harness then uses only HTTP. */
   api?: 2 | 3;
   /** For a server that hands out tokens. */
@@ -108,7 +111,9 @@ export interface Cluster {
   /** In a user's project: the path of each member's patroni.yml, where it is known. */
   patroniFiles?: Readonly<Record<string, string | undefined>>;
   /** PostgreSQL refuses sessions without TLS. */
-  needsTls?: boolean | undefined;
+  needsTls?: TlsNeed | undefined;
+  /** In a user's cluster: what the load checks of a member's certificate, if that differs from the superuser's check. */
+  loadCheck?: ServerCheck | undefined;
   /** Of a stack of ours with TLS. */
   tls?: StackTls;
   topology: Topology;

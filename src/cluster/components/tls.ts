@@ -1,5 +1,7 @@
 import type { ConnectionOptions } from 'node:tls';
+import { NotPossibleError } from '../../core/errors.js';
 import type { Cluster } from './cluster.js';
+import { clientTlsOf, isChecked, type TlsNeed } from '../../core/libpq/tls-need.js';
 
 /** The servers of a stack that can speak TLS. A DCS goes by the role of its nodes. */
 export const TLS_PARTS = ['postgresql', 'rest', 'etcd'] as const;
@@ -44,9 +46,9 @@ export function roleOfPart(part: TlsPart): string {
  */
 export const OWN_CURVE = { ecdhCurve: 'prime256v1' } as const;
 
-/** TLS of a session that observes PostgreSQL. It accepts any certificate: an expired one must not blind the run. */
+/** TLS of a session that observes PostgreSQL. Unless the user asks for a check, an expired certificate must not blind it. */
 export function observerTls({ needsTls, tls }: Pick<Cluster, 'needsTls' | 'tls'>): ConnectionOptions | undefined {
-  return needsTls ? { rejectUnauthorized: false, ...(tls && OWN_CURVE) } : undefined;
+  return needsTls ? { ...clientTlsOf(needsTls), ...(tls && OWN_CURVE) } : undefined;
 }
 
 /** The same at a port of a route, where a pooler may decide it. */
@@ -59,8 +61,25 @@ export function observerTlsAt(
 }
 
 /** TLS of the load. On a stack of ours it verifies the server as an application does, by a name that all nodes have. */
-export function loadTls(cluster: Pick<Cluster, 'needsTls' | 'tls'>): ConnectionOptions | undefined {
+export function loadTls(cluster: Pick<Cluster, 'needsTls' | 'tls' | 'loadCheck'>): ConnectionOptions | undefined {
+  if (cluster.loadCheck) return clientTlsOf(cluster.loadCheck);
   return cluster.needsTls && cluster.tls
     ? { ca: cluster.tls.authority, servername: 'localhost', ...OWN_CURVE }
     : observerTls(cluster);
+}
+
+/**
+ * Whether a driver or a service has to use TLS at a route's host.
+ * @throws NotPossibleError `CLIENT_CANNOT_VERIFY` where the user has asked for a check of the server.
+ */
+export function needsClientTls(cluster: Pick<Cluster, 'needsTls' | 'loadCheck'>, atHost: TlsNeed | undefined): boolean {
+  const need = atHost ?? cluster.loadCheck ?? cluster.needsTls ?? false;
+  if (!isChecked(need)) return need;
+  throw new NotPossibleError(
+    "a driver or a service cannot verify the server's certificate at the address that it gets",
+    {
+      code: 'CLIENT_CANNOT_VERIFY',
+      hint: 'Leave out --app and --clients, or give --via sslmode=require and no root certificate.',
+    },
+  );
 }

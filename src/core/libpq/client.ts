@@ -2,6 +2,7 @@ import pg from 'pg';
 import { passwordFor, type Connection } from './connection.js';
 import type { Security } from './security.js';
 import { overEither, transportsOf } from './transport.js';
+import { applyCheck } from './server-check.js';
 
 /** Error code: the server asks for a password and none was given. */
 export const NO_PASSWORD = 'NO_PASSWORD';
@@ -18,7 +19,7 @@ export class Client extends pg.Client {
   constructor({ security, ssl = false, ...others }: Config = {}) {
     const config = {
       ...others,
-      ssl,
+      ssl: typeof ssl === 'object' ? applyCheck(ssl) : ssl,
       sslnegotiation: ssl && security?.isDirectTls ? ('direct' as const) : ('postgres' as const),
       enableChannelBinding: ssl !== false && security !== undefined && security.channelBinding !== 'disable',
     };

@@ -76,7 +76,10 @@ function tlsOf(parameters: LibpqParameters, env: Environment): NonNullable<Secur
 }
 
 /** In every mode, libpq verifies the server if there is a root certificate. */
-function authoritiesOf({ sslmode, sslrootcert, sslcrl }: LibpqParameters, env: Environment): SecureContextOptions {
+export function authoritiesOf(
+  { sslmode, sslrootcert, sslcrl }: LibpqParameters,
+  env: Environment,
+): { ca?: string[]; crl?: string[] } {
   const root = sslrootcert ?? inHome(env, '.postgresql', 'root.crt');
   const crl = sslcrl ?? inHome(env, '.postgresql', 'root.crl');
   if (existsSync(root) || (sslrootcert && requiresTls(sslmode))) {

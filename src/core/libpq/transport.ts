@@ -13,22 +13,23 @@ export function transportsOf({ sslmode, tls }: Security, { host, hostName = host
   const secure: ConnectionOptions = {
     ...tls,
     ...(isIP(hostName) === 0 ? { servername: hostName } : {}),
-    checkServerIdentity: (_host, peer) => (sslmode === 'verify-full' ? wrongName(hostName, peer) : undefined),
+    checkServerIdentity: (_host, peer) => (sslmode === 'verify-full' ? wrongName([hostName], peer) : undefined),
   };
   if (sslmode === 'allow') return [undefined, secure];
   return sslmode === 'prefer' ? [secure, undefined] : [secure];
 }
 
-/** Unlike Node, libpq takes an address as the common name, and no wildcard for a part of a label. */
-function wrongName(name: string, { raw, subjectaltname = '' }: PeerCertificate): Error | undefined {
+/** The error for a certificate that has none of these names. */
+export function wrongName(names: readonly string[], { raw, subjectaltname = '' }: PeerCertificate): Error | undefined {
   const certificate = new X509Certificate(raw);
   const forAddress = subjectaltname.includes('IP Address:') ? 'never' : 'always';
-  const match =
+  // Unlike Node, libpq takes an address as the common name, and no wildcard for a part of a label.
+  const match = (name: string): string | undefined =>
     isIP(name) === 0
       ? certificate.checkHost(name, { partialWildcards: false })
       : (certificate.checkIP(name) ?? certificate.checkHost(name, { subject: forAddress, wildcards: false }));
-  if (match !== undefined) return undefined;
-  const message = `the server's certificate is for ${subjectaltname || certificate.subject}, not for ${name}`;
+  if (names.some((name) => match(name) !== undefined)) return undefined;
+  const message = `the server's certificate is for ${subjectaltname || certificate.subject}, not for ${names.join(' or ')}`;
   return Object.assign(new Error(message), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
 }
 

@@ -3,6 +3,7 @@ import type { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type { Cluster } from '../../cluster/components/cluster.js';
 import { endpointsOf, type ClusterRoute } from '../../cluster/components/routers.js';
+import { needsClientTls } from '../../cluster/components/tls.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
@@ -50,10 +51,10 @@ export async function startService(run: RunState, plan: ServicePlan): Promise<St
   return started;
 }
 
-function buildLogin({ cluster, targets }: ReadyStack, route: ClusterRoute): Login {
+function buildLogin({ cluster }: ReadyStack, route: ClusterRoute): Login {
   const { app } = cluster.topology.accounts;
   const { hosts, targetSessionAttrs, database = app.database ?? app.user } = endpointsOf(route).write;
-  const sslmode = (hosts[0]?.needsTls ?? targets.readWrite.tls) ? 'require' : 'disable';
+  const sslmode = needsClientTls(cluster, hosts[0]?.needsTls) ? 'require' : 'disable';
   return { hosts, targetSessionAttrs, database, sslmode, user: app.user, password: cluster.credentials.app };
 }
 

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { portOf, type Cluster } from '../../cluster/components/cluster.js';
 import { endpointsOf, type ClusterRoute } from '../../cluster/components/routers.js';
+import { needsClientTls } from '../../cluster/components/tls.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
 
@@ -43,7 +44,7 @@ export async function accessOf(
       PGUSER: app.user,
       PGPASSWORD: cluster.credentials.app,
       PGDATABASE: write.database ?? app.database ?? app.user,
-      PGSSLMODE: (reached[0]?.needsTls ?? cluster.needsTls) ? 'require' : 'prefer',
+      PGSSLMODE: needsClientTls(cluster, reached[0]?.needsTls) ? 'require' : 'prefer',
       PGTARGETSESSIONATTRS: write.targetSessionAttrs,
     },
   };

@@ -4,6 +4,7 @@ import { shuffled, type Random } from '../../core/random.js';
 import { labelOf, type RouteEndpoint, type RouteHost } from '../../core/route-endpoint.js';
 import { codeOf, TIMEOUT } from './classify.js';
 import { CodedError, NO_PROGRESS, Session, type Progress, type SessionTarget } from './session.js';
+import { clientTlsOf } from '../../core/libpq/tls-need.js';
 
 /** Where and how the sessions of a load connect: one host, or several that are tried in turn. */
 export interface RouteTarget extends Omit<SessionTarget, 'host' | 'port'>, Omit<RouteEndpoint, 'database'> {}
@@ -62,7 +63,7 @@ async function openOn(
   target: RouteTarget,
   { signal, progress = NO_PROGRESS, open = openSession }: DialOptions,
 ): Promise<Session> {
-  const own = needsTls === undefined ? {} : { tls: needsTls ? { rejectUnauthorized: false } : undefined };
+  const own = needsTls === undefined ? {} : { tls: clientTlsOf(needsTls) };
   const session = await open({ ...target, host, port, ...own }, signal, progress);
   if (target.targetSessionAttrs === 'any') return session;
   try {

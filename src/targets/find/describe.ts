@@ -34,10 +34,15 @@ export function describeProject(
   };
 }
 
-export function credentialsOf({ superuser, load }: Logins): Pick<FoundProject, 'credentials' | 'needsTls'> {
+export function credentialsOf({
+  superuser,
+  load,
+  memberCheck,
+}: Logins): Pick<FoundProject, 'credentials' | 'needsTls' | 'loadCheck'> {
   return {
     credentials: { superuser: superuser.password ?? '', replication: '', rewind: '', app: load.password ?? '' },
     needsTls: superuser.needsTls,
+    loadCheck: memberCheck,
   };
 }
 

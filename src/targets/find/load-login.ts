@@ -3,12 +3,14 @@ import { ChaosError, EnvironmentError, messageOf, UsageError } from '../../core/
 import type { Endpoint } from '../../core/http.js';
 import { Client, NO_PASSWORD } from '../../core/libpq/client.js';
 import { passwordFor } from '../../core/libpq/connection.js';
+import { isTlsFailure } from '../../core/libpq/transport.js';
 import { formatEndpoint } from '../../core/route-endpoint.js';
 import { queryOnce } from '../../core/postgres.js';
 import { tlsAttempts } from '../shared/dsn.js';
 import { ROUTE_NOT_READY } from '../shared/open.js';
 import type { GivenAccess } from '../shared/target.js';
-import { askPostgres, configOf, type Access, type Answer } from './logins.js';
+import { askPostgres, CERTIFICATE_HINT, configOf, listMemberNames, type Access, type Answer } from './logins.js';
+import { isChecked, type ServerCheck, type TlsNeed } from '../../core/libpq/tls-need.js';
 
 /** A member, and the name by which its PostgreSQL is known behind any proxy. */
 export interface Backend extends Pick<Answer, 'server' | 'inRecovery'> {
@@ -37,6 +39,8 @@ export interface Entry {
 export interface Failure {
   kind: 'silent' | 'refused' | 'foreign' | 'unproven';
   reason: string;
+  /** Its certificate was not accepted. */
+  isUntrusted?: true;
 }
 
 /** The superuser of the probes and the tables, and the login of the load. Both have the database of the tables. */
@@ -45,6 +49,8 @@ export interface Logins {
   load: Access;
   /** The role that the load has on the server, unless that is the superuser. */
   role?: string | undefined;
+  /** What the load checks where it goes straight to the members, if `--via` asks for a check. */
+  memberCheck?: ServerCheck | undefined;
 }
 
 /** PgBouncer has one SQLSTATE for all its errors, also for those that pass. */
@@ -56,7 +62,7 @@ export class LoadLogin {
   private constructor(
     readonly members: readonly Backend[],
     private readonly superuser: Access,
-    private readonly given: Pick<GivenAccess, 'app' | 'login' | 'map'>,
+    private readonly given: Pick<GivenAccess, 'app' | 'login' | 'map' | 'viaTls'>,
     private readonly role: { isSuperuser: boolean; salt: string | null } | undefined,
   ) {}
 
@@ -80,7 +86,7 @@ export class LoadLogin {
   }
 
   /** Logs in through `port`, with or without TLS as that port wants it. */
-  async enter(port: PublishedPort, at: Entrance, tls = this.tlsOrder()): Promise<Entry | Failure> {
+  async enter(port: PublishedPort, at: Entrance, tls = this.tlsOrder(at)): Promise<Entry | Failure> {
     const errors: unknown[] = [];
     for (const needsTls of tls) {
       const access = { ...this.accessAt(at), needsTls };
@@ -96,6 +102,8 @@ export class LoadLogin {
         if (!ABOUT_TLS.test(messageOf(error)) && !isRefusal(error)) break;
       }
     }
+    if (tls.every(isChecked) && isTlsFailure(errors[0]))
+      return { kind: 'refused', reason: messageOf(errors[0]), isUntrusted: true };
     const telling = errors.find((error) => !ABOUT_TLS.test(messageOf(error))) ?? errors[0];
     const isRefused = isRefusal(telling) || ABOUT_TLS.test(messageOf(telling));
     return { kind: isRefused ? 'refused' : 'silent', reason: messageOf(telling) };
@@ -121,7 +129,8 @@ export class LoadLogin {
         });
       });
     }
-    return { superuser, load: { ...access, database }, role: role === superuser.user ? undefined : role };
+    const load = { ...access, database };
+    return { superuser, load, role: role === superuser.user ? undefined : role, memberCheck: this.findMemberCheck() };
   }
 
   /** What lets the load in at an address that has turned it away. */
@@ -133,8 +142,8 @@ export class LoadLogin {
   }
 
   /** The error for an address that the user has named by `option`, or that is the only way in. */
-  errorOf({ kind, reason }: Failure, at: Endpoint, option: string): ChaosError {
-    const hint = this.remedy(at);
+  errorOf({ kind, reason, isUntrusted }: Failure, at: Endpoint, option: string): ChaosError {
+    const hint = isUntrusted ? CERTIFICATE_HINT : this.remedy(at);
     switch (kind) {
       case 'foreign':
         return foreignRoute(option);
@@ -167,10 +176,28 @@ export class LoadLogin {
     return { user, database, password };
   }
 
-  private tlsOrder(): boolean[] {
-    const { app, login = {} } = this.given;
-    if (app) return tlsAttempts({ sslmode: 'prefer', ...app });
-    return [...new Set([this.superuser.needsTls, ...tlsAttempts(login)])];
+  private tlsOrder(at: Endpoint): TlsNeed[] {
+    const { app, viaTls = app, login = {}, map } = this.given;
+    const all = map.filter(({ isVia }) => isVia);
+    const here = all.filter(({ port }) => port === at.port);
+    const named = (here.length > 0 ? here : all).map(({ service }) => service);
+    const known = [...named, at.host, ...this.memberNames()];
+    // As with libpq, only the host of the connection string counts.
+    if (viaTls) return tlsAttempts({ sslmode: 'prefer', ...viaTls }, named.length > 0 ? named : known);
+    const attempts = tlsAttempts(login, known);
+    // The way in most likely has TLS if the members have.
+    const isAsMembers = (need: TlsNeed): boolean => Boolean(need) === Boolean(this.superuser.needsTls);
+    return [...attempts.filter(isAsMembers), ...attempts.filter((need) => !isAsMembers(need))];
+  }
+
+  private findMemberCheck(): ServerCheck | undefined {
+    const { app, viaTls = app } = this.given;
+    const attempts = viaTls ? tlsAttempts(viaTls, this.memberNames()) : [];
+    return attempts.every(isChecked) ? attempts[0] : undefined;
+  }
+
+  private memberNames(): string[] {
+    return [...(this.given.login?.host?.split(',') ?? []), ...listMemberNames(this.members.map(({ node }) => node))];
   }
 
   private async enterMember(): Promise<Pick<Entry, 'access' | 'role' | 'database'>> {
@@ -178,7 +205,7 @@ export class LoadLogin {
     const port = members[0]?.node.ports.get('postgres');
     if (!this.given.app || !port) return { access: superuser, role: superuser.user, database: superuser.database };
     const at = { host: members[0]?.node.ip ?? '', port: port.container, isKnown: true };
-    const entry = await this.enter(port, at, [superuser.needsTls]);
+    const entry = await this.enter(port, at, [this.findMemberCheck() ?? superuser.needsTls]);
     if ('kind' in entry) throw this.errorOf(entry, at, `the port of ${members[0]?.node.name}`);
     return entry;
   }

@@ -6,7 +6,9 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import { requirePassword } from '../../core/libpq/client.js';
 import { passwordFor } from '../../core/libpq/connection.js';
 import type { LibpqParameters } from '../../core/libpq/keywords.js';
+import { isTlsFailure } from '../../core/libpq/transport.js';
 import { tlsAttempts } from '../shared/dsn.js';
+import { clientTlsOf, isChecked, type TlsNeed } from '../../core/libpq/tls-need.js';
 
 /** A login; the password is absent where the server asks for none. */
 export interface Login {
@@ -17,10 +19,14 @@ export interface Login {
 /** A login with its database. */
 export interface Access extends Login {
   database: string;
-  needsTls: boolean;
+  needsTls: TlsNeed;
 }
 
 const ANSWER_MS = 2000;
+
+export const CERTIFICATE_HINT =
+  'Nothing was sent to it. Name its CA with sslrootcert. With sslmode=verify-full, give a name in its certificate as ' +
+  'the host of --via or --dsn.';
 
 /** What one session through an address has seen. */
 export interface Answer {
@@ -36,7 +42,7 @@ export function configOf({ host, port }: Endpoint, { user, database, password, n
   return {
     ...{ host, port, user, database },
     password: () => requirePassword(password),
-    ssl: needsTls && { rejectUnauthorized: false },
+    ssl: clientTlsOf(needsTls),
     connectionTimeoutMillis: ANSWER_MS,
     query_timeout: ANSWER_MS,
     application_name: 'patroni-chaos',
@@ -54,10 +60,19 @@ export async function askPostgres(endpoint: Endpoint, access: Access): Promise<A
   return answer;
 }
 
-/** The first login that a member lets in as a superuser: the probes need one. @throws EnvironmentError `LOGIN` */
+/** The names by which the user knows these members, and which their certificates may have. */
+export function listMemberNames(nodes: readonly Pick<StackNode, 'name' | 'ip' | 'hostNames'>[]): string[] {
+  return nodes.flatMap(({ name, ip, hostNames = [] }) => [name, ...hostNames, ip]);
+}
+
+/**
+ * The first login that the first member lets in as a superuser: the probes need one.
+ * @throws EnvironmentError `LOGIN`
+ */
 export async function findAccess(
   members: readonly { node: StackNode; superusers: readonly Login[] }[],
   given: LibpqParameters = {},
+  names = listMemberNames(members.map(({ node }) => node)),
 ): Promise<Access> {
   const { user, dbname: database = 'postgres' } = given;
   const known: Login[] = members.flatMap(({ superusers }) => superusers);
@@ -66,9 +81,8 @@ export async function findAccess(
   const own = user && port ? [{ user, password: passwordFor({ user, database, parameters: given }, port) }] : [];
   let failure: unknown;
   const logins = own.length > 0 ? own : known;
-  for (const access of tlsAttempts(given).flatMap((needsTls) =>
-    logins.map((login) => ({ ...login, database, needsTls })),
-  )) {
+  const attempts = tlsAttempts(given, names);
+  for (const access of attempts.flatMap((needsTls) => logins.map((login) => ({ ...login, database, needsTls })))) {
     try {
       if (port && (await askPostgres(port, access)).isSuperuser) return access;
       failure = new Error(`${access.user} is not a superuser`);
@@ -81,9 +95,11 @@ export async function findAccess(
   throw new EnvironmentError(`cannot log in to PostgreSQL of ${where} as a superuser: ${messageOf(failure)}`, {
     code: 'LOGIN',
     hint:
-      'The probes need a superuser that may log in over TCP: --dsn postgresql://NAME@/postgres, with its password in ' +
-      "PGPASSWORD or the password file. Pigsty's is dbuser_dba. With Crunchy's or Percona's operator, add postgres to " +
-      'spec.users, and read the Secret CLUSTER-pguser-postgres.',
+      attempts.every(isChecked) && isTlsFailure(failure)
+        ? CERTIFICATE_HINT
+        : 'The probes need a superuser that may log in over TCP: --dsn postgresql://NAME@/postgres, with its password in ' +
+          "PGPASSWORD or the password file. Pigsty's is dbuser_dba. With Crunchy's or Percona's operator, add postgres to " +
+          'spec.users, and read the Secret CLUSTER-pguser-postgres.',
     cause: failure,
   });
 }

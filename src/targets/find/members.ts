@@ -2,6 +2,7 @@ import type { PublishedPort, StackNode } from '../../cluster/components/cluster.
 import { restOf } from '../../cluster/components/patroni/client.js';
 import { listMembers } from '../../cluster/components/patroni/discover.js';
 import { memberName, valueAt } from '../../cluster/components/patroni/node-config.js';
+import { parseEndpoints } from '../../cluster/source/addresses.js';
 import { EnvironmentError, messageOf, NotPossibleError, UsageError } from '../../core/errors.js';
 import { getOnce, type Endpoint } from '../../core/http.js';
 import type { LibpqParameters } from '../../core/libpq/keywords.js';
@@ -16,7 +17,7 @@ import {
   superuserOf,
   type Patroni,
 } from '../inspect/patroni.js';
-import { askPostgres, findAccess, type Access } from './logins.js';
+import { askPostgres, findAccess, listMemberNames, type Access } from './logins.js';
 import type { UsualPort } from './usual-ports.js';
 import { refuseModeOf } from '../../cluster/state/kinds/mode.js';
 
@@ -84,7 +85,10 @@ export function membersOf(patronis: readonly Patroni[], usual: UsualPort): Promi
     const { host, values } = patroni;
     const ports = new Map([['rest', await reachRest(patroni, usual)]]);
     const ip = host.login.serverAddress;
-    return { ...patroni, node: { name: memberName(values) ?? host.name, role: 'patroni', ref: host.ref, ip, ports } };
+    const advertised = parseEndpoints(valueAt(values, ['postgresql', 'connect_address']));
+    const hostNames = [host.name, ...advertised.map((one) => one.host)];
+    const name = memberName(values) ?? host.name;
+    return { ...patroni, node: { name, role: 'patroni', ref: host.ref, ip, hostNames, ports } };
   });
   return Promise.all(members);
 }
@@ -116,6 +120,7 @@ export async function requireAllOf(scope: string, members: readonly HostMember[]
  */
 export async function logIn(members: readonly HostMember[], given: LibpqParameters | undefined): Promise<Access> {
   let access: Access | undefined;
+  const names = listMemberNames(members.map(({ node }) => node));
   for (const member of members) {
     const { host, node } = member;
     const port = portIn(member, 'postgresql') ?? 0;
@@ -136,7 +141,7 @@ export async function logIn(members: readonly HostMember[], given: LibpqParamete
         const postgres = await way();
         const own = { ...node, ports: new Map([...node.ports, ['postgres', postgres]]) };
         if (access) await askPostgres(postgres, access);
-        else access = await findAccess([{ node: own, superusers: [superuserOf(member)] }], given);
+        else access = await findAccess([{ node: own, superusers: [superuserOf(member)] }], given, names);
         member.node = own;
         break;
       } catch (error) {

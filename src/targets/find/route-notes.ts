@@ -6,6 +6,7 @@ import { refusingPort, unusedProxy } from './ignored.js';
 import type { Entry, LoadLogin, Logins } from './load-login.js';
 import type { Place } from './place.js';
 import type { Proxy, Search } from './proxy.js';
+import { isChecked } from '../../core/libpq/tls-need.js';
 
 /** "db1:6432" */
 export function formatPort({ service }: Place, { container }: PublishedPort): string {
@@ -23,7 +24,7 @@ export function formatPorts(name: string, proxies: readonly Proxy[]): string {
 
 /** "as app in the database shop, with TLS" */
 export function describeLogin({ load }: Logins): string {
-  return `as ${load.user} in the database ${load.database}, ${load.needsTls ? 'with' : 'without'} TLS`;
+  return `as ${load.user} in the database ${load.database}, ${load.needsTls ? 'with' : 'without'} ${isChecked(load.needsTls) ? 'verified ' : ''}TLS`;
 }
 
 /** Where the load connects and which ways it does not take: for the terminal, and as `unused` for the report. */

@@ -7,6 +7,7 @@ import { defineUndo, nothingLeft } from '../../scenario/faults/undo/define-undo.
 import type { PublishedPort } from '../../cluster/components/cluster.js';
 import { adviseSwitchover } from '../../cluster/state/switch-back.js';
 import { reached } from '../inspect/answer.js';
+import { clientTlsOf, type TlsNeed } from '../../core/libpq/tls-need.js';
 
 export interface DropTables {
   undo: 'drop-tables';
@@ -18,7 +19,7 @@ export interface DropTables {
   /** The journal is readable by its owner only. */
   password: string;
   database: string;
-  needsTls: boolean;
+  needsTls: TlsNeed;
 }
 
 /** The schema stays where it holds something that is not ours. */
@@ -65,6 +66,6 @@ async function dropAt(
   { user, password, database, needsTls }: Omit<DropTables, 'undo' | 'hosts'>,
 ): Promise<void> {
   const limits = { connectionTimeoutMillis: timeout('answer'), query_timeout: timeout('answer') };
-  const ssl = needsTls && { rejectUnauthorized: false };
+  const ssl = clientTlsOf(needsTls);
   await queryOnce({ host, port, user, password: () => password, database, ssl, ...limits }, DROP);
 }

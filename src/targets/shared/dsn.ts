@@ -8,12 +8,12 @@ import {
   type Keyword,
   type LibpqParameters,
 } from '../../core/libpq/keywords.js';
-import { requiresTls, securityOf } from '../../core/libpq/security.js';
+import { chooseTls } from '../../core/libpq/server-check.js';
+import type { TlsNeed } from '../../core/libpq/tls-need.js';
+import { securityOf } from '../../core/libpq/security.js';
 
-/** A run reaches containers at addresses that no certificate names, and from clients that have none of these. */
+/** The sessions of a run have none of these. */
 const UNSUPPORTED: readonly Keyword[] = [
-  'sslrootcert',
-  'sslcrl',
   'sslcert',
   'sslkey',
   'ssl_min_protocol_version',
@@ -23,36 +23,45 @@ const UNSUPPORTED: readonly Keyword[] = [
 ];
 
 /**
- * The login of `--dsn`, and the option without its secrets. The hosts are those of the project.
- * @throws UsageError `DSN`; `CONNECTION_SETTING` for what a run cannot honour.
+ * The login of `--dsn`, and the option without its secrets. The addresses are those of the project, so its hosts stay
+ * only with verify-full, as names that a certificate may have.
+ * @throws UsageError `DSN`; and as readLogin.
  */
 export function readDsn(text: string, env: Environment = process.env): { login: LibpqParameters; shown: string } {
-  const given = without(parseConninfo(text, '--dsn', 'DSN'), 'host', 'hostaddr', 'port');
-  return { login: readLogin(given, '--dsn', env), shown: formatConninfo(given) };
+  const all = parseConninfo(text, '--dsn', 'DSN');
+  const given = without(all, 'host', 'hostaddr', 'port');
+  const login = readLogin(given, '--dsn', env);
+  const named = login.sslmode === 'verify-full' && all.host ? { host: all.host } : {};
+  return { login: { ...login, ...named }, shown: formatConninfo({ ...given, ...named }) };
 }
 
-/** Completes the login of an option as libpq does. @throws UsageError `CONNECTION_SETTING` */
+/** Completes the login of an option as libpq does. @throws UsageError `CONNECTION_SETTING`, `TLS_FILES` */
 export function readLogin(given: LibpqParameters, option: string, env: Environment): LibpqParameters {
   const login = withDefaults({ ...given, host: '' }, env);
   const refuse = (keyword: Keyword, value = '') => {
     const { variable } = ruleOf(keyword);
     return badSetting(
       `${option}: ${keyword}${value} is not supported in a run on your cluster`,
-      `Leave it out${variable ? `, and unset ${variable}` : ''}. sslmode=require encrypts, without certificates.`,
+      `Leave it out${variable ? `, and unset ${variable}` : ''}.`,
     );
   };
   const unsupported = UNSUPPORTED.find((keyword) => login[keyword]);
   if (unsupported) throw refuse(unsupported);
-  if (login.sslmode?.startsWith('verify-')) throw refuse('sslmode', `=${login.sslmode}`);
   if (login.channel_binding === 'require') throw refuse('channel_binding', '=require');
   if (login.sslnegotiation === 'direct') throw refuse('sslnegotiation', '=direct');
-  if (requiresTls(login.sslmode) && securityOf(login, env).tls?.rejectUnauthorized) {
-    throw refuse('sslmode', '=require with ~/.postgresql/root.crt');
-  }
+  if (login.sslrootcert === 'system') login.sslmode ??= 'verify-full';
+  // A missing CA is refused before any host is asked.
+  securityOf({ ...login, sslcertmode: 'disable' }, env);
   return login;
 }
 
-/** Whether to use TLS, for each attempt in turn. Without an sslmode plain sessions come first: a pooler may lack TLS. */
-export function tlsAttempts({ sslmode = 'allow' }: LibpqParameters): boolean[] {
-  return { disable: [false], allow: [false, true], prefer: [true, false] }[sslmode] ?? [true];
+/**
+ * The TLS of each attempt in turn, at a server with these names. Without an sslmode plain sessions come first: a pooler
+ * may lack TLS.
+ */
+export function tlsAttempts(login: LibpqParameters, names: readonly string[]): TlsNeed[] {
+  const { sslmode = 'allow', host = '' } = login;
+  if (sslmode === 'disable') return [false];
+  const tls = chooseTls(login, [...host.split(','), ...names]);
+  return { allow: [false, tls], prefer: [tls, false] }[sslmode] ?? [tls];
 }

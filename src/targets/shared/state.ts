@@ -10,6 +10,7 @@ import { reached } from '../inspect/answer.js';
 import type { FoundProject } from './target.js';
 import { addDrift, askForDrift } from '../../cluster/state/drift.js';
 import { stateDirectory } from '../../core/paths.js';
+import { clientTlsOf } from '../../core/libpq/tls-need.js';
 
 /** Reads the state of a user's cluster as its superuser, on whichever target. Changes nothing there, and never throws. */
 export async function stateOf(found: FoundProject): Promise<StateReading> {
@@ -46,7 +47,7 @@ export async function reachMember(
     const client = new Client({
       ...{ host: postgres.host, port: postgres.port, database, user: description.superuser ?? description.user },
       password: () => requirePassword(credentials.superuser),
-      ssl: needsTls && { rejectUnauthorized: false },
+      ssl: clientTlsOf(needsTls),
       connectionTimeoutMillis: timeout('answer'),
       application_name: 'patroni-chaos',
     });

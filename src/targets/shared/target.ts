@@ -17,6 +17,7 @@ import type { ProjectDescription } from '../../cluster/topology/project.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { PlannedFault } from './plan.js';
 import type { DcsUsers, DeadRoutes } from '../../cluster/state/reading.js';
+import type { TlsNeed } from '../../core/libpq/tls-need.js';
 
 /** Where a user's cluster runs. A target is one folder, and one row of `targets/registry.ts`. */
 export interface Target {
@@ -97,9 +98,9 @@ export interface OpenProject {
 /** The user's own project, with everything that a run has to know. */
 export interface FoundProject extends Pick<
   Cluster,
-  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'patroniFiles' | 'pooler' | 'way'
+  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'patroniFiles' | 'pooler' | 'way' | 'loadCheck'
 > {
-  needsTls: boolean;
+  needsTls: TlsNeed;
   description: ProjectDescription;
   /** Of a compose project: all its containers, also those that are no node. */
   containers?: readonly { id: string }[];

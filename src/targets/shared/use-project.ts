@@ -60,6 +60,7 @@ export async function useProject(
     patroniFiles: project.patroniFiles ?? {},
     credentials,
     needsTls,
+    loadCheck: project.loadCheck,
     way,
     toolsImage,
     isUserProject: true as const,

@@ -26,11 +26,16 @@ it('takes a login without an address, and an address without a login', () => {
   expect(read('postgresql://lb/shop')).toMatchObject({ map: [{ port: 5432, database: 'shop' }], app: undefined });
 });
 
+it('keeps the TLS settings of an address without a login', () => {
+  expect(read('postgresql://lb/shop?sslrootcert=system')).toMatchObject({ viaTls: { sslmode: 'verify-full' } });
+});
+
 it.each([
   [['5000'], 'expected --via HOST:PORT, got 5000'],
   [['postgresql://app@a:1,b:2/shop'], 'with one host at most'],
   [['lb:1', 'postgresql://reader@lb:2/shop'], 'expected one login for writes and reads'],
-  [['postgresql://app@lb:1/shop?sslmode=verify-full'], '--via: sslmode=verify-full is not supported'],
+  [['postgresql://app@lb:1/shop?sslcert=a.crt'], '--via: sslcert is not supported'],
+  [['lb:1', 'postgresql://lb:2/shop?sslmode=verify-full'], 'expected one sslmode for writes and reads'],
 ])('refuses %j', (texts, text) => {
   expect(() => read(...texts)).toThrow(text);
 });

@@ -6,12 +6,16 @@ import type { Environment, LibpqParameters } from '../../core/libpq/keywords.js'
 import { readLogin } from './dsn.js';
 import { formatMapping, namesRoute, type Mapping } from './map-option.js';
 
+const TLS_KEYWORDS = ['sslmode', 'sslrootcert', 'sslcrl'] as const;
+
 /** The ways in that the options name, and the applications' login. */
 export interface GivenWay {
   /** Those of `--map`, and those of `--via` in the same form. */
   map: readonly Mapping[];
   /** The load logs in as the superuser where this is absent. */
   app?: LibpqParameters | undefined;
+  /** The settings of a `--via` that has an sslmode or a CA, but no user. */
+  viaTls?: LibpqParameters | undefined;
 }
 
 /**
@@ -38,6 +42,15 @@ export function readVia(
   const [first, second]: (LibpqParameters | undefined)[] = ways.map((one) => one.login);
   if (second?.user !== undefined && second.user !== first?.user)
     throw badVia('expected one login for writes and reads, got another in the second --via', 'Name it in the first.');
+  const differing = TLS_KEYWORDS.find(
+    (keyword) => second?.[keyword] !== undefined && second[keyword] !== first?.[keyword],
+  );
+  if (differing)
+    throw badVia(
+      `expected one ${differing} for writes and reads, got another in the second --via`,
+      'Give it in the first.',
+    );
+  const hasOnlyTls = first && first.user === undefined && TLS_KEYWORDS.some((keyword) => first[keyword]);
   const app = first?.user === undefined ? undefined : readLogin(first, '--via', env);
   if (app?.password !== undefined && app.password === login?.password && app.user !== login.user) {
     throw badVia(
@@ -45,7 +58,7 @@ export function readVia(
       'Unset it, and put both into the password file: ~/.pgpass, or that of PGPASSFILE.',
     );
   }
-  return { map: [...map, ...named], app };
+  return { map: [...map, ...named], app, ...(hasOnlyTls && { viaTls: readLogin(first, '--via', env) }) };
 }
 
 /** The primary's name in the DNS of the DCS, if a member registers it and no option names the applications' way. */
