@@ -4,7 +4,7 @@ body:
   - type: markdown
     attributes:
       value: >-
-        This issue is public. Read each file before you attach it, because masking can miss a secret. For a
+        This issue is public. The files of a report are masked, but your own files are not. For a
         vulnerability, follow the security policy instead.
   - type: textarea
     id: problem

@@ -85,7 +85,7 @@ it('fails services that keep a dead connection, exit, lose or double writes, and
   expect(reason).not.toMatch(/service (mended|image|connects-late)/);
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   expect(files.filter((file) => readFileSync(join(file.parentPath, file.name)).includes(TOKEN))).toEqual([]);
-  expect(readFileSync(join(folder, 'logs', 'client-mended.log'), 'utf8')).toContain('postgresql://app:***@');
+  expect(readFileSync(join(folder, 'logs', 'client-mended.log'), 'utf8')).toContain('postgresql://app:[hidden]@');
 });
 
 it('injects no fault if the URL is wrong', async () => {

@@ -54,7 +54,7 @@ export const GROUPS: Readonly<Record<string, Group>> = {
   },
   secrets: {
     code: ['src/core/secrets/', 'src/run/observe/', 'src/history/', 'src/cluster/components/patroni/'],
-    files: ['secrets'],
+    files: ['secrets', 'secrets-of-input'],
   },
   pods: { code: ['src/targets/kube/', 'src/targets/scripts/', 'src/targets/shared/'], files: ['kube'] },
   compose: {

@@ -95,6 +95,13 @@ export async function plantSecrets(lab: Lab): Promise<void> {
   await expect.poll(() => troubleOf(lab), { timeout: 60_000, interval: 1000 }).toEqual([]);
 }
 
+/** The options for a service with a secret in its command and in its URL. It prints these, and others of its own. */
+export function describeService(port: number): string[] {
+  const program = shellQuoted(join(import.meta.dirname, 'talkative.mjs'));
+  const url = `http://127.0.0.1:${port}/orders?api_key=canaryQuery8`;
+  return ['--app', `PORT=${port} PAYMENT_KEY=canarycommand node ${program}`, '--url', url];
+}
+
 /** The passwords that the lab has of its own. */
 export async function readPasswords(lab: Lab): Promise<string[]> {
   return (await onHost(lab, 'db1', `sudo -n sed -n 's/^ *password: //p' ${FILE} | tr -d "'\\""`)).split('\n');

@@ -38,9 +38,5 @@ function addFactOptions(command: Command, conflicts: readonly string[]): Command
     .addOption(
       option('--entry <haproxy|pgbouncer>', 'which of the two the applications connect to').argParser(parseEntry),
     )
-    .addOption(
-      option('--extra-vars <name=value>', 'a variable or fact of Ansible; it is stored, so give no secret').argParser(
-        parseExtraVars,
-      ),
-    );
+    .addOption(option('--extra-vars <name=value>', 'a variable or fact of Ansible').argParser(parseExtraVars));
 }

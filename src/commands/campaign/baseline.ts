@@ -3,6 +3,7 @@ import type { z } from 'zod';
 import { UsageError } from '../../core/errors.js';
 import { formatDuration } from '../../core/units.js';
 import { formatList } from '../../core/words.js';
+import { HIDDEN } from '../../core/secrets/hidden.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
 import { compareClients, listClientNames } from './client-comparison.js';
@@ -111,7 +112,8 @@ function plain(value: unknown): unknown {
 function differences(cell: Pick<Cell, 'settings'>, other: Pick<Cell, 'settings'>): string[] {
   return Object.entries(cell.settings).flatMap(([name, here]) => {
     const there = other.settings[name];
-    return there === undefined || there === here
+    // A masked value cannot be compared with the one that an earlier release has stored.
+    return there === undefined || there === here || String(here).includes(HIDDEN)
       ? []
       : [`${settingLabel(name)} ${String(there)} there, ${String(here)} here`];
   });

@@ -1,7 +1,7 @@
 /** Which names announce a secret, and which values look like one. */
 
 const SECRET_NAME =
-  /pass(?!ive|_?through|ed\b)|(?:^|[^a-z])(?:pw|pin|sig|jwt|otp|psk|pat|sas)(?![a-z])|pwd|secret|token|key(?!board|word|space)|auth(?:orization)?$|cookie|credential|signature|signing|salt|pepper|bearer|webhook|session.?id|licen[cs]e/i;
+  /pass(?!ive|_?through|ed\b)|(?:^|[^a-z])(?:pw|pin|sig|jwt|otp|psk|pat|sas)(?![a-z])|pwd|secret|token|key(?!board|word|space)|auth(?:orization)?$|cookie|credential|signature|signing|salt|pepper|vault|bearer|webhook|session.?id|licen[cs]e/i;
 /** Such a setting says where a secret is, or how it is treated. */
 const ABOUT_SECRET = /(?:file|path|dir|encryption|method|type|stdin|timeout|ttl|length|size|name|prefix)$|^-*no-/i;
 /** A switch, nothing, the number of a request, or a reference to a value that is elsewhere. */
@@ -10,7 +10,7 @@ const NO_VALUE = /^(?:true|false|on|off|yes|no|null|none|\W*|(?:\w+ |[a-z]+[-_])
 const WORDS = /^(?:[a-z]*(?:[A-Z][a-z]+)*[A-Z]{0,3}|[A-Z]+|[A-Z]+[a-z]*(?:Exception|Error|Server|Client))$/;
 /** A release, a size, a time, or a member of a group: pg17, sha256, 512MB, patroni2. */
 const NUMBERED =
-  /^(?:\d+[A-Za-z]{0,3}|\d+T\d+Z?|[A-Za-z]{1,4}\d{1,3}[a-z]?|(?:patroni|postgres(?:ql)?|haproxy|pgbouncer|consul|zookeeper|python|psycopg|proxy|nobody|server|worker|replica|standby|client|member|cluster|site|orders?)\d{1,2})$/i;
+  /^(?:\d+[A-Za-z]{0,3}|\d+T\d+Z?|[A-Za-z]{1,4}\d{1,3}(?:[a-z]|sum)?|(?:patroni|postgres(?:ql)?|haproxy|pgbouncer|consul|zookeeper|python|psycopg|proxy|nobody|server|worker|replica|standby|client|member|cluster|site|orders?)\d{1,2})$/i;
 const SHORTEST_SUSPECT = 6;
 const SHORTEST_TOKEN = 10;
 const LONGEST_WORD = 31;
