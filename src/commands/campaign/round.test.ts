@@ -27,6 +27,16 @@ describe('what a campaign keeps of a run', () => {
     expect(round.phases.detection?.predictedMaxMs).toBeGreaterThan(20_000);
   });
 
+  it.each([
+    [{ noCluster: { primaries: [], problems: [] } }, { leftOut: 'no cluster formed', endedEarly: 'no-cluster' }],
+    [
+      { harness: { ...result.harness, suspensions: [{ fromMs: 0, toMs: 20_000 }] } },
+      { leftOut: 'patroni-chaos was suspended for 20.0 s' },
+    ],
+  ])('says why a failed run has no times (%#)', (trouble, kept) => {
+    expect(roundOf(planRound({ seed: 42 }, 1), { ...result, verdict: 'fail', ...trouble }, rest)).toMatchObject(kept);
+  });
+
   it('has all its write outages', () => {
     const { writeOutages } = roundOf(planRound({ seed: 42 }, 1), judge(scenario(), downTwice().events()), rest);
     expect(writeOutages).toMatchObject({ count: 2 });

@@ -15,6 +15,7 @@ import type { RoundPlan } from './schedule.js';
 import type { Check } from '../../verdict/checks/result.js';
 import { findClientEnd, findRouteEnd, findReadEnd } from '../../verdict/explain/outage-end.js';
 import { isExplainedByMachine } from '../../verdict/checks/turning-doubts.js';
+import { describeSuspensions } from '../../verdict/measure/harness/suspensions.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
@@ -24,10 +25,12 @@ export const NO_END = 'the write outage did not end, or could not be measured';
  * a measurement too. So do those of a busy machine, since a failover consists mostly of timers.
  */
 export function leftOutBecause(
-  result: Pick<RunResult, 'verdict' | 'cause' | 'checks' | 'timings' | 'crashes'>,
+  result: Pick<RunResult, 'verdict' | 'cause' | 'checks' | 'timings' | 'crashes' | 'noCluster' | 'harness'>,
 ): string | null {
   const { verdict, cause, checks, timings, crashes } = result;
   if (crashes) return 'the judge crashed';
+  if (result.noCluster) return 'no cluster formed';
+  if (result.harness.suspensions) return describeSuspensions(result.harness.suspensions);
   const doubts = checks.filter(isDoubt);
   // A note on the harness's own connections still means that a part of the outage may be the harness's.
   const crowded = checks.filter(({ name, isNote }) => name === 'harness-load' && isNote);
@@ -57,10 +60,7 @@ export function wasJudged({
 /** Whether the times of a run count, and what a busy machine has to do with its verdict. */
 function assessRun(result: RunResult, failure: ChaosError | null): Pick<Round, 'leftOut' | 'isDisturbed' | 'doubts'> {
   const { verdict, cause, checks, timings } = result;
-  const leftOut =
-    (failure && verdict !== 'fail') || result.noCluster || result.harness.suspensions
-      ? (cause ?? verdict)
-      : leftOutBecause(result);
+  const leftOut = failure && verdict !== 'fail' ? (cause ?? verdict) : leftOutBecause(result);
   const isExcused = isExcusedByMachine({ result, failure });
   const isOfLoad = isExcused || (timings.isMachineBusy === true && verdict !== 'error' && verdict !== 'skipped');
   const doubts = listLoadDoubts(checks);
