@@ -11,6 +11,7 @@ import { describeClient } from '../../verdict/measure/routes/clients.js';
 import { describeErased } from '../../verdict/measure/writes/erased-writes.js';
 import { quoteLastErrors, staysDown } from '../../verdict/measure/routes/services.js';
 import { findDefinition } from '../../verdict/checks/index.js';
+import { findLoadWorstCase } from '../../verdict/explain/load-outages.js';
 
 /** The numbers of a run in words, for each kind of harm. Whether one is a harm, only the run's checks say. */
 
@@ -68,12 +69,13 @@ export function misroutes(
 /** Outages that add less than this to a harmless one are listed as further ones. */
 const HICCUPS_MS = 1000;
 
-export function outage({ timings, rejoin, drill, outages: records }: RunResult, isHarm: boolean): Reading {
-  const { writeOutages, worstCase } = timings;
+export function outage(result: RunResult, isHarm: boolean): Reading {
+  const { timings, rejoin, drill, outages: records } = result;
+  const [{ writeOutages }, worstCase] = [timings, findLoadWorstCase(result)];
   if (!writeOutages) return occurred('outage', false, 'unknown', 'it is unknown for how long writes were down');
   const { count, longestMs, totalMs } = writeOutages;
   const { downtime, lastsUntilHeal = false, unended } = drill ?? {};
-  const end = records?.[0]?.end;
+  const end = records[0]?.end;
   // The heal may have come when writes were about to return, so this claims less than `lastsUntilHeal`.
   const isHealed = !lastsUntilHeal && (end === 'endless' || end === 'healed');
   const isSummed = downtime && (isHarm || downtime.ms >= longestMs + HICCUPS_MS);

@@ -16,6 +16,7 @@ import { byHandOf, runbookOnPods } from './on-pods.js';
 import { preconditionsOf } from './preconditions.js';
 import { describeUsersSite } from './users-site.js';
 import { listFixes } from './fixes.js';
+import { listWriteOutages } from '../../verdict/explain/load-outages.js';
 
 /** What the twins have shown of a change. */
 export interface Evidence {
@@ -94,9 +95,7 @@ function seenOf(index: number, result: RunResult | undefined): Pick<RunbookStep,
   const step = result?.steps?.[index];
   if (!result || !step || step.endedAtMs === null) return { state: 'not-tried' };
   const { beganAtMs, endedAtMs, missed } = step;
-  const { writeOutage, otherWriteOutages = [] } = result.timings;
-  const outageMs = [writeOutage ?? [], otherWriteOutages]
-    .flat()
+  const outageMs = listWriteOutages(result)
     .filter(({ fromMs }) => fromMs >= beganAtMs && fromMs < endedAtMs)
     .reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
   return { state: missed === null ? 'done' : 'failed', outageMs };

@@ -212,7 +212,12 @@ function ended(
 
 export function runOf(scenario: Scenario, shown: Shown = {}, events = historyOf(scenario, shown)): RunResult {
   const result = judge(scenario, events);
-  if (shown.worstMs !== undefined) result.timings.worstCase = { outageMs: shown.worstMs, of: 'the leader key' };
+  const [record] = result.outages;
+  if (record && shown.worstMs !== undefined)
+    Object.assign(record, {
+      worstMs: shown.worstMs,
+      unused: [{ of: 'the leader key', ms: shown.worstMs - record.measuredMs }],
+    });
   if (!shown.checks) return { ...result, ...shown.other };
   const given = Object.entries(shown.checks).map(([name, verdict]): Check => {
     return { name, verdict, expected: '', measured: '', evidence: [], reason: name };

@@ -41,8 +41,8 @@ it('has a cell for each promise, and marks only the one that is broken', () => {
 });
 
 it('shows the worst case where a limit was compared with that', () => {
-  const timings = { ...sound.timings, worstCase: { outageMs: 25_000, of: 'HAProxy' } };
-  expect(formatPromiseTable([{ ...sound, timings }], { width: 80, color: false })).toMatch(/a-sound +✓ 25.0 s /);
+  const outages = sound.outages.map((record) => ({ ...record, worstMs: 25_000 }));
+  expect(formatPromiseTable([{ ...sound, outages }], { width: 80, color: false })).toMatch(/a-sound +✓ 25.0 s /);
 });
 
 it('says that sessions hung, where the outage of new ones was within the limit', () => {

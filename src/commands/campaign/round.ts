@@ -16,6 +16,7 @@ import type { Check } from '../../verdict/checks/result.js';
 import { findClientEnd, findRouteEnd, findReadEnd } from '../../verdict/explain/outage-end.js';
 import { isExplainedByMachine } from '../../verdict/checks/turning-doubts.js';
 import { describeSuspensions } from '../../verdict/measure/harness/suspensions.js';
+import { findLoadWorstCase } from '../../verdict/explain/load-outages.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
@@ -113,6 +114,7 @@ export function roundOf(
   failure: ChaosError | null = null,
 ): Round {
   const { timings, leader } = result;
+  const worstCase = findLoadWorstCase(result);
   const phases = Object.entries(timings.phases).map(([name, { measuredMs, predictedMinMs, predictedMaxMs }]) => [
     name,
     { measuredMs, predictedMinMs, predictedMaxMs },
@@ -132,7 +134,7 @@ export function roundOf(
       .filter(({ name }) => !hasTag(name, 'machine'))
       .flatMap(listRows),
     ...(result.limitsMs?.writeOutage !== undefined && { outageLimitMs: result.limitsMs.writeOutage }),
-    ...(timings.worstCase && { worstOutageMs: timings.worstCase.outageMs }),
+    ...(worstCase && { worstOutageMs: worstCase.outageMs }),
     failovers: result.failovers.length,
     ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),
     ...(timings.loweredWritesPerSecond !== undefined && { loweredWritesPerSecond: timings.loweredWritesPerSecond }),

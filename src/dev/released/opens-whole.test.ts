@@ -9,6 +9,8 @@ import { loadStackFile } from '../../scenario/file/stack-file.js';
 import { judge } from '../../verdict/judge/judge.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
 import { RELEASES, storedJson, storedPath } from './releases.js';
+import { findLoadWorstCase, listWriteOutages } from '../../verdict/explain/load-outages.js';
+import type { StoredResult } from '../../verdict/report/upgrade-result.js';
 
 /** The stored files with that name, as a release and a path in its folder. */
 function findStored(name: string): [release: string, file: string][] {
@@ -34,6 +36,13 @@ async function openHistory(release: string, file: string) {
 
 it.each(findStored('run.json'))('the result %s/%s keeps every value', (release, file) => {
   expect(openResult(release, file)).toMatchObject(storedJson(release, file) as object);
+});
+
+it.each(findStored('run.json'))('the result %s/%s keeps its single outages and its worst case', (release, file) => {
+  const { writeOutage, otherWriteOutages = [], worstCase } = (storedJson(release, file) as StoredResult).timings;
+  const result = openResult(release, file);
+  expect(listWriteOutages(result)).toEqual([writeOutage ?? [], otherWriteOutages].flat());
+  expect(findLoadWorstCase(result)).toEqual(worstCase);
 });
 
 it.each(findStored('history.ndjson.gz'))('the history %s/%s keeps every event', async (release, file) => {

@@ -26,6 +26,13 @@ import type { Executor } from '../../run/jobs/job.js';
 import { loadStackFile } from '../../scenario/file/stack-file.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { RELEASES, storedJson, storedPath } from './releases.js';
+import { findLoadWorstCase } from '../../verdict/explain/load-outages.js';
+
+/** Without `downAtEnd`, since a round's `writeOutageMs` of null says the same. */
+function readStoredCampaign(release: string, file: string) {
+  const text = readFileSync(storedPath(release, file), 'utf8');
+  return JSON.parse(text, (key, value: unknown) => (key === 'downAtEnd' ? undefined : value)) as CampaignResult;
+}
 
 function unpackRun(release: string, folder = '.') {
   const reports = mkdtempSync(join(tmpdir(), 'released-'));
@@ -75,17 +82,13 @@ describe.each(RELEASES)('what %s stored', (release) => {
   });
 
   it('a campaign opens with all its rounds, as they were', async () => {
-    const { cells, steps, load } = storedJson(release, 'campaign.json') as CampaignResult;
+    const { cells, steps, load } = readStoredCampaign(release, 'campaign.json');
     expect(await readCampaign(storedPath(release, 'campaign.json'))).toMatchObject({ cells, steps, load });
   });
 
   it('a baseline opens whole, and fits a campaign of its scenario', async () => {
     const baseline = await readCampaign(storedPath(release, 'baseline.json'));
-    // A round's `writeOutageMs` of null says the same.
-    const stored = JSON.stringify(storedJson(release, 'baseline.json'), (key, value: unknown) =>
-      key === 'downAtEnd' ? undefined : value,
-    );
-    expect(baseline).toMatchObject(JSON.parse(stored) as object);
+    expect(baseline).toMatchObject(readStoredCampaign(release, 'baseline.json'));
     expect(differencesFrom(await readCampaign(storedPath('25b2268', 'campaign.json')), baseline)).toEqual([]);
   });
 });
@@ -107,7 +110,7 @@ it('a run of 0ee088fb with --config, --rto and --rpo is judged as it was, and ke
 it('a run of 10c6b741 keeps its worst case and the check of its files, without those files', async () => {
   const { now } = await judgeAgain('10c6b741', 'limits', 1);
   // Its pass at 30 s was wrong: it left out the unused lifetime of the leader key, and strict mode's wait for a rewind.
-  expect(now.timings.worstCase?.outageMs).toBeCloseTo(31_300, -2);
+  expect(findLoadWorstCase(now)?.outageMs).toBeCloseTo(31_300, -2);
   expect(now.checks.find(({ name }) => name === 'configuration')?.verdict).toBe('pass');
 });
 
@@ -153,7 +156,6 @@ it("a run of 806aae7a keeps its pass, its worst case and the user's names of the
   expect(now).toMatchObject({
     nodeNames: { patroni1: 'db1', patroni2: 'db2', patroni3: 'db3' },
     outages: before.outages,
-    timings: { worstCase: before.timings.worstCase },
   });
 });
 

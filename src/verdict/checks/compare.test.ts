@@ -12,6 +12,7 @@ import { onTwoRoutes } from '../judge/testing/red-routes.js';
 import { askWorstCase, FAULT_MS, timeOutage, type Timing } from '../judge/testing/timed-outage.js';
 import { compareOutage, pickGravest } from './compare.js';
 import { dropUnused, recordWait } from '../measure/outage/record.js';
+import { findLoadWorstCase } from '../explain/load-outages.js';
 
 const check = (rtoMs: number, builder: HistoryBuilder = timeOutage(), more: Partial<ScenarioInput> = {}) =>
   checkOf('write-outage', askWorstCase(rtoMs, {}, more), builder);
@@ -31,9 +32,9 @@ describe('an outage of 34.3 s, with a floor of 38.5 s and a worst case of 38.8 s
   });
 
   it('gives both figures, and by how much the limit is missed', () => {
-    const { headline, timings } = judge(askWorstCase(36_000), timeOutage().events());
-    expect(headline).toBe('Writes were down for 34.3 s, and at worst 38.8 s. Your limit is 36 s.');
-    expect(timings.worstCase).toEqual({ outageMs: 38_800, of: "the leader key and HAProxy's checks" });
+    const result = judge(askWorstCase(36_000), timeOutage().events());
+    expect(result.headline).toBe('Writes were down for 34.3 s, and at worst 38.8 s. Your limit is 36 s.');
+    expect(findLoadWorstCase(result)).toEqual({ outageMs: 38_800, of: "the leader key and HAProxy's checks" });
     expect(check(36_000)).toMatchObject({
       excessMs: expect.closeTo(2600, -2) as number,
       reason: expect.stringMatching(
@@ -55,7 +56,7 @@ describe('an outage of 34.3 s, with a floor of 38.5 s and a worst case of 38.8 s
 
   it('has no second figure where every timer ran to its end', () => {
     const run = timeOutage({ keyGone: 30_500, admitted: 38_700 });
-    expect(judge(askWorstCase(60_000), run.events()).timings.worstCase).toBeUndefined();
+    expect(findLoadWorstCase(judge(askWorstCase(60_000), run.events()))).toBeUndefined();
   });
 
   it.each([
@@ -83,12 +84,9 @@ it('takes the failure with the longest worst case, and not the longest measureme
   const twice = timeOutage({ healing: 80_000 })
     .without((event) => event.kind === 'write' && event.t > 55_000 && event.t < 91_000)
     .fails({ from: 55_100, to: 91_000, every: 100 });
-  const { outages = [], timings } = judge(
-    askWorstCase(60_000, {}, { departures: [{ kind: 'restart', why: '' }] }),
-    twice.events(),
-  );
+  const { outages } = judge(askWorstCase(60_000, {}, { departures: [{ kind: 'restart', why: '' }] }), twice.events());
   expect(outages.map(({ measuredMs }) => measuredMs)).toEqual([34_300, 36_000]);
-  expect(timings.worstCase?.outageMs).toBe(38_800);
+  expect(findLoadWorstCase({ outages })?.outageMs).toBe(38_800);
   expect(check(37_000, twice, { departures: [{ kind: 'restart', why: '' }] }).verdict).toBe('fail');
 });
 
@@ -208,7 +206,7 @@ describe('every sender', () => {
       askWorstCase(40_500),
       serve(timeOutage({ healing: 39_000 }), route, fromMs, 47_200).events(),
     );
-    expect(outages?.find(({ kind }) => kind === 'service')).toMatchObject({ sender: 'app', worstMs });
+    expect(outages.find(({ kind }) => kind === 'service')).toMatchObject({ sender: 'app', worstMs });
     expect(checks.find(({ name }) => name === 'clients')?.verdict).toBe(verdict);
   });
 
@@ -217,7 +215,7 @@ describe('every sender', () => {
       askWorstCase(90_000),
       serve(timeOutage(), 'haproxy', FAULT_MS, 47_400).events(),
     );
-    expect(outages?.find(({ kind }) => kind === 'service')?.end).toBe('healed');
+    expect(outages.find(({ kind }) => kind === 'service')?.end).toBe('healed');
     expect(checks.find(({ name }) => name === 'clients')?.verdict).toBe('inconclusive');
     expect(headline).toMatch(/^The service app did not come back until .* healed the fault, and was down for at least/);
   });

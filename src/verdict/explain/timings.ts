@@ -6,7 +6,6 @@ import { boundedOutage } from '../model/predictions.js';
 import { whatIf } from './what-if.js';
 import type { Failover, Timings } from '../measure/results.js';
 import { missedPromotion } from '../measure/failover/promotion.js';
-import { findWorstCase } from '../measure/outage/summaries.js';
 import { writeTimings, readTimings, phaseTimings, outageLength, intervalOf } from '../measure/timings.js';
 
 export const UNKNOWN_TIMINGS: Timings = {
@@ -23,13 +22,8 @@ export const UNKNOWN_TIMINGS: Timings = {
 
 /** The timings of run.json. */
 export function timingsOf(analysis: Analysis): Timings {
-  const parts = [writeTimings, readTimings, phaseTimings, worstCaseTimings, explanationOf];
+  const parts = [writeTimings, readTimings, phaseTimings, explanationOf];
   return parts.reduce((all, part) => ({ ...all, ...part(analysis) }), UNKNOWN_TIMINGS);
-}
-
-function worstCaseTimings(analysis: Analysis): Partial<Timings> {
-  const worstCase = findWorstCase(analysis);
-  return worstCase ? { worstCase } : {};
 }
 
 function explanationOf(analysis: Analysis): Partial<Timings> {

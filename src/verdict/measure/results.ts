@@ -36,10 +36,6 @@ export interface Timings {
    * the attempts at its end, and by the time to open the session that saw the end. Absent in older runs.
    */
   writeOutageBetween?: DurationRange;
-  /** The longest of the other write outages since the first fault, in order of time. */
-  otherWriteOutages?: Interval[];
-  /** The total length of all other write outages, listed or not. */
-  otherWriteOutagesMs?: number;
   /**
    * The longest time without a successful read on the read-only port. 0: no outage. Null: it never ended, or no read
    * succeeded.
@@ -50,8 +46,6 @@ export interface Timings {
   writeOutages: OutageTotals | null;
   /** The longest that a write of the load waited, from the first fault on, however it ended. Absent in older runs. */
   longestWriteMs?: number;
-  /** With a limit: the longest outage plus the part of each timer that the run happened not to use. */
-  worstCase?: { outageMs: number; of: string };
   /** A busy machine may have distorted these times. Absent in older runs, and where its load was not measured. */
   isMachineBusy?: boolean;
   /** The load under which these times were taken, if it was lower than the scenario's. */

@@ -5,19 +5,13 @@ import { wasTimedWhileBusy } from './harness/busy-timings.js';
 import { longestWriteMs } from './outage/longest-write.js';
 import { outageTotals } from './outage/outage-totals.js';
 import type { Timings } from './results.js';
-import { durationOf, totalOf, type Interval } from '../../core/interval.js';
-
-/** How many of the other outages run.json lists; alternating routing causes thousands. */
-const LISTED_OUTAGES = 20;
+import { durationOf, type Interval } from '../../core/interval.js';
 
 export function writeTimings({ outage, facts, machine }: Analysis): Partial<Timings> {
-  const listed = [...outage.others].sort((a, b) => durationOf(b) - durationOf(a)).slice(0, LISTED_OUTAGES);
   return {
     writeOutageMs: facts.acks.length === 0 ? null : outageLength(outage),
     writeOutage: intervalOf(outage.main),
     writeOutageBetween: outage.between,
-    otherWriteOutages: listed.sort((a, b) => a.fromMs - b.fromMs).flatMap((other) => intervalOf(other) ?? []),
-    otherWriteOutagesMs: totalOf(outage.others),
     writeOutages: facts.acks.length === 0 ? null : outageTotals(outage.all),
     longestWriteMs: longestWriteMs(facts),
     ...(machine.measured && { isMachineBusy: wasTimedWhileBusy(machine, outage.all) }),

@@ -5,6 +5,7 @@ import { askWorstCase, timeOutage } from '../judge/testing/timed-outage.js';
 import { duration, range } from './format.js';
 import { renderHtml, renderMarkdown } from './run-document.js';
 import { renderSummary } from './summary.js';
+import { findLoadWorstCase } from '../explain/load-outages.js';
 
 const events = timeOutage().events();
 const screen = { width: 100, color: false, runDir: 'run', reproduce: 'again' };
@@ -17,7 +18,7 @@ function draw(asked: ReturnType<typeof scenario>) {
 
 it('a run with a limit shows its worst case, and no range from the model', () => {
   const { result, texts } = draw(askWorstCase(45_000));
-  expect(result.timings.writeOutagePredicted.maxMs).toBeGreaterThan(result.timings.worstCase.outageMs);
+  expect(result.timings.writeOutagePredicted.maxMs).toBeGreaterThan(findLoadWorstCase(result)?.outageMs ?? Infinity);
   for (const text of texts) {
     expect(text).toMatch(/38\.8\ss/);
     expect(text).not.toContain(duration(result.timings.writeOutagePredicted.maxMs).split(' ')[0]);

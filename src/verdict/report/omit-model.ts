@@ -1,5 +1,6 @@
 import type { RunResult } from '../explain/run-result.js';
 import type { FailoverTimings } from '../measure/results.js';
+import { findLoadWorstCase } from '../explain/load-outages.js';
 
 /**
  * Returns the result without the model's ranges if it has a limit or a worst case. A predicted maximum has margins, so
@@ -7,11 +8,11 @@ import type { FailoverTimings } from '../measure/results.js';
  */
 export function omitModel(result: RunResult): RunResult {
   const { timings, failovers, routes, limitsMs } = result;
-  if (!limitsMs && !timings.worstCase) return result;
+  if (!limitsMs && !findLoadWorstCase(result)) return result;
   return {
     ...result,
     timings: { ...omitRanges(timings), whatIf: [] },
-    ...(failovers && { failovers: failovers.map(omitRanges) }),
+    failovers: failovers.map(omitRanges),
     ...(routes && {
       routes: routes.map((route) =>
         route.routing ? { ...route, routing: { ...route.routing, predictedMaxMs: null } } : route,

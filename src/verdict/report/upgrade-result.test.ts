@@ -69,5 +69,5 @@ it.each([
   ['nothing else', {}, []],
 ])('gives a record with an end to %s', (_what, timings, expected) => {
   const { outages } = upgradeResult({ ...first, timings: { ...first.timings, ...timings } });
-  expect(outages.map(({ kind, end }) => [kind, end])).toEqual(expected);
+  expect(outages.filter(({ end }) => end).map(({ kind, end }) => [kind, end])).toEqual(expected);
 });

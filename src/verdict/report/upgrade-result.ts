@@ -27,6 +27,7 @@ type StoredCheck = Check & { explainedByMachine?: true; failedOnBusyMachine?: tr
 type StoredTimings = Lacking<Timings, 'writeOutages'> & {
   otherWriteOutages?: Interval[];
   otherWriteOutagesMs?: number;
+  worstCase?: { outageMs: number; of: string };
   isEndless?: true;
   isReadOutageAtLeast?: true;
 };
@@ -59,18 +60,49 @@ function upgradeTimings(stored: StoredTimings): Timings {
   return { ...stored, writeOutages };
 }
 
-/** Writes had no records before 0.14.0, and reads none until 0.15.0. Their timings told of an outage without an end. */
-function upgradeOutages(stored: Pick<StoredResult, 'outages' | 'timings' | 'route' | 'routes'>): OutageSummary[] {
-  const { writeOutage, writeOutageMs, readOutage, isEndless, isReadOutageAtLeast } = stored.timings;
-  const { outages = [] } = stored;
+type StoredOutages = Pick<StoredResult, 'outages' | 'timings' | 'route' | 'routes'>;
+
+/** Before 0.14.0, only the timings listed the load's outages, and gave the worst case of the longest. */
+function recordWriteOutages(stored: StoredOutages): OutageSummary[] {
+  const { writeOutage, writeOutageMs, otherWriteOutages = [], worstCase, isEndless } = stored.timings;
+  const end = writeOutageMs === null ? 'never' : isEndless && 'endless';
+  const all = [...(writeOutage ? [writeOutage] : []), ...otherWriteOutages];
+  return all
+    .sort((a, b) => durationOf(b) - durationOf(a))
+    .map((time, index) => ({
+      ...summarizeOutage(recordWait(findLoadRoute(stored) ?? 'load', time, [])),
+      kind: 'route',
+      ...(time === writeOutage && end && { end }),
+      ...(index === 0 &&
+        worstCase && {
+          worstMs: worstCase.outageMs,
+          unused: [{ of: worstCase.of, ms: worstCase.outageMs - durationOf(time) }],
+        }),
+    }));
+}
+
+/** Until 0.15.0, only the timings listed the single outages of a record. */
+function addParts(record: OutageSummary, stored: StoredOutages): OutageSummary {
+  const { writeOutage, otherWriteOutages } = stored.timings;
+  const isOfLoad = record.kind === 'route' && record.sender === (findLoadRoute(stored) ?? record.sender);
+  if (!isOfLoad || !otherWriteOutages) return record;
+  const parts = [...(writeOutage ? [writeOutage] : []), ...otherWriteOutages]
+    .filter(({ fromMs, toMs }) => fromMs >= record.fromMs && toMs <= record.toMs)
+    .sort((a, b) => a.fromMs - b.fromMs);
+  return parts.length > 1 ? { parts, ...record } : record;
+}
+
+/** Reads had no records until 0.15.0. The timings told of an outage without an end. */
+function upgradeOutages(stored: StoredOutages): OutageSummary[] {
+  const { writeOutage, readOutage, isEndless, isReadOutageAtLeast } = stored.timings;
+  const outages = stored.outages?.map((one) => addParts(one, stored)) ?? recordWriteOutages(stored);
   const record = (kind: OutageSummary['kind'], time: Interval | null, end: EndKind | undefined): OutageSummary[] =>
     time && end && !outages.some((one) => one.kind === kind)
       ? [{ ...summarizeOutage(recordWait(findLoadRoute(stored) ?? 'load', time, [])), kind, end }]
       : [];
-  const writeEnd = writeOutageMs === null && !stored.outages ? 'never' : isEndless && 'endless';
   return [
     ...outages,
-    ...record('route', writeOutage, writeEnd),
+    ...record('route', writeOutage, isEndless && 'endless'),
     ...record('reads', readOutage, isReadOutageAtLeast && 'healed'),
   ];
 }

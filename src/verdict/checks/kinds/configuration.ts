@@ -6,6 +6,7 @@ import { spansHeal } from '../../measure/outage/endless.js';
 import { findWorstCase } from '../../measure/outage/summaries.js';
 import { findLongestDowntime } from '../../measure/outage/downtime.js';
 import { defineCheck, fail, inconclusive, pass } from '../check.js';
+import { summarizeOutage } from '../../measure/outage/record.js';
 
 const EXPECTED = 'no setting that rules out a pass';
 
@@ -59,6 +60,7 @@ export function nameObjective({ rulesOut = 'rto' }: FileWarning, scenario: Analy
 
 export function canTurnPass({ affects, addsMs }: FileDoubt, analysis: Analysis): boolean {
   if (addsMs === undefined) return affects.length > 0;
-  const outageMs = findWorstCase(analysis)?.outageMs ?? findLongestDowntime(analysis)?.downMs ?? 0;
+  const [worst] = analysis.routeOutages[0].records.slice(0, 1).map(summarizeOutage);
+  const outageMs = findWorstCase(worst)?.outageMs ?? findLongestDowntime(analysis)?.downMs ?? 0;
   return outageMs + addsMs > (analysis.scenario.userOptions?.rtoMs ?? Infinity);
 }

@@ -5,6 +5,7 @@ import { describeClient, type ClientOutcome } from '../../measure/routes/clients
 import type { RunResult } from '../run-result.js';
 import { findClientEnd, findRouteEnd } from '../outage-end.js';
 import { isStillDown } from '../../measure/outage/record.js';
+import { findLoadWorstCase } from '../load-outages.js';
 
 /** An outage in words: as the sentence of a heading, and as the figure of a row. */
 export interface Told {
@@ -50,7 +51,7 @@ export function tellWrites(result: RunResult): ToldWrites | undefined {
   const hasOthers = count > 1 && totalMs - longestMs >= SHORT_PAUSE_MS;
   const worst = ofRoute.some(({ end, endlessWait }) => !end && endlessWait)
     ? { text: 'at worst without end', isDeciding: true }
-    : describeWorstCase(lengthMs, timings.worstCase?.outageMs, limitMs);
+    : describeWorstCase(lengthMs, findLoadWorstCase(result)?.outageMs, limitMs);
   const busy = timings.isMachineBusy && count > 0 ? ' on a busy machine' : '';
   const limit = describeLimit(limitMs, limitMs === userOptions?.rtoMs);
   return {

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { judge } from '../../judge/judge.js';
 import { AT, frozenLeader, leaderKill, scenario, FROZEN_SCENARIO } from '../../judge/testing/cases.js';
 import type { HistoryBuilder } from '../../judge/testing/history.js';
+import { listWriteOutages } from '../../explain/load-outages.js';
 
 const milestones = (builder: HistoryBuilder) => judge(scenario(), builder.events()).timings.milestones;
 
@@ -80,12 +81,9 @@ it('skipped attempts at a boundary widen the uncertainty', () => {
 });
 it('other outages are listed beside the main one', () => {
   const blip = (event: { kind: string; t: number }) => event.kind === 'write' && event.t > 35_000 && event.t < 35_500;
-  const { timings } = judge(scenario(), leaderKill().without(blip).fails({ from: 35_005, to: 35_490 }).events());
-  expect(timings).toMatchObject({
-    writeOutageMs: 21_110,
-    otherWriteOutages: [{ fromMs: 35_000, toMs: 35_500 }],
-    otherWriteOutagesMs: 500,
-  });
+  const result = judge(scenario(), leaderKill().without(blip).fails({ from: 35_005, to: 35_490 }).events());
+  expect(result.timings.writeOutageMs).toBe(21_110);
+  expect(listWriteOutages(result)).toEqual([result.timings.writeOutage, { fromMs: 35_000, toMs: 35_500 }]);
 });
 
 it('takes no log line for the end of recovery that the next probe contradicts', () => {

@@ -54,6 +54,8 @@ export interface HealEnd {
 
 /** A record as run.json has it. */
 export interface OutageSummary extends Pick<OutageRecord, 'sender' | 'kind' | 'fromMs' | 'toMs'> {
+  /** If several outages count as this one: the longest of them, in order of time. */
+  parts?: Interval[];
   /** The part of `worstMs` that timers and the fault make certain on any machine. */
   floorMs: number;
   measuredMs: number;

@@ -1,6 +1,5 @@
 import type { Analysis } from '../analysis.js';
 import { listClientRecords, recordLongestHang } from '../routes/client-records.js';
-import type { Timings } from '../results.js';
 import { findPartialOutage } from './hung-sessions.js';
 import {
   LEAST_UNUSED_MS,
@@ -13,6 +12,7 @@ import {
 import { readOutageOf } from '../reads/read-outage.js';
 import { findOutageEnd } from './endless.js';
 import type { RouteOutages } from './route-records.js';
+import { durationOf } from '../../../core/interval.js';
 
 /** How many outages of one sender run.json lists. Alternating routing causes thousands. */
 const MOST_LISTED = 20;
@@ -27,8 +27,14 @@ export function listOutageSummaries(analysis: Analysis): OutageSummary[] {
   ].flatMap((record) => (record ? [[record]] : []));
   const ofReads = analysis.routeOutages.map((route) => listUnendedReads(route, analysis));
   return [...ofRoutes, ...ofClients, ...ofSessions, ...ofReads].flatMap((records) =>
-    records.filter(({ end }, index) => index < MOST_LISTED || end).map(summarizeOutage),
+    records.filter(({ end }, index) => index < MOST_LISTED || end).map(summarizeWithParts),
   );
+}
+
+function summarizeWithParts(record: OutageRecord): OutageSummary {
+  const longest = record.parts.toSorted((a, b) => durationOf(b) - durationOf(a)).slice(0, MOST_LISTED);
+  const parts = longest.sort((a, b) => a.fromMs - b.fromMs).map(({ fromMs, toMs }) => ({ fromMs, toMs }));
+  return { ...summarizeOutage(record), ...(parts.length > 1 && { parts }) };
 }
 
 /** The record of a route's longest read outage, if that did not end by itself. */
@@ -38,9 +44,14 @@ function listUnendedReads({ name, isOfLoad, facts }: RouteOutages, analysis: Ana
   return main && end ? [{ ...recordWait(name, main, [main.last.id]), kind: 'reads', end }] : [];
 }
 
-/** Returns the worst case of the load's route; undefined if the run has measured just that. */
-export function findWorstCase({ routeOutages: [load] }: Analysis): Timings['worstCase'] {
-  const [summary] = load.records.slice(0, 1).map(summarizeOutage);
+export interface WorstCase {
+  outageMs: number;
+  /** The timers that make it longer than the measurement. */
+  of: string;
+}
+
+/** Returns the worst case of a record; undefined if the run has measured just that. */
+export function findWorstCase(summary: OutageSummary | undefined): WorstCase | undefined {
   if (!summary || summary.end !== undefined || summary.endlessWait !== undefined) return undefined;
   if (summary.worstMs - summary.measuredMs < LEAST_UNUSED_MS) return undefined;
   return { outageMs: summary.worstMs, of: nameUnusedTimers(summary) };

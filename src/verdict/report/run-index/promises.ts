@@ -5,6 +5,7 @@ import { CHECK_MARK, describeMeans, formatCount, formatOutage, formatReadOutage 
 import type { Row } from './run-index.js';
 import type { Check, CheckVerdict } from '../../checks/result.js';
 import { findRouteEnd } from '../../explain/outage-end.js';
+import { findLoadWorstCase } from '../../explain/load-outages.js';
 
 /** The tag of the four faults that assert every promise: failover time, read-only behaviour, one primary and rewind. */
 const CORE_TAG = 'core';
@@ -71,7 +72,7 @@ export function tabulatePromises(all: readonly Row[], link: (row: Row) => Block 
   const rows = runs.map((run) => ({ run, cells: COLUMNS.map((column) => makeCell(column, run.result)) }));
   const legend = [
     'read-only: no node but the leader took writes.',
-    runs.some(({ result }) => result.timings.worstCase) && 'Writes are shown at the worst timing of the timers.',
+    runs.some(({ result }) => findLoadWorstCase(result)) && 'Writes are shown at the worst timing of the timers.',
     rows.some(({ cells }) => cells.some(({ text }) => text.startsWith(UNLIMITED))) &&
       `${UNLIMITED} Measured, but this configuration promises no limit.`,
     runs.some(({ isPlanted }) => isPlanted) && '* A planted bug, which has to fail.',
@@ -103,7 +104,7 @@ function describeWriteOutage(result: RunResult): string {
   // The outage of new sessions would look like a figure within the limit.
   if (hasFailed('hung-sessions') && !hasFailed('write-outage')) return 'hung';
   if (totals && findRouteEnd(result)) return `≥ ${formatOutage(totals.longestMs)}`;
-  return formatOutage(timings.worstCase?.outageMs ?? totals?.longestMs ?? null);
+  return formatOutage(findLoadWorstCase(result)?.outageMs ?? totals?.longestMs ?? null);
 }
 
 function describeOldLeader({ leader, rejoin }: RunResult, verdict: CheckVerdict): string {

@@ -7,6 +7,7 @@ import { describeFault } from '../../measure/describe-fault.js';
 import { longest, type Interval } from '../../../core/interval.js';
 import { findRouteEnd } from '../../explain/outage-end.js';
 import { isStillDown } from '../../measure/outage/record.js';
+import { listWriteOutages } from '../../explain/load-outages.js';
 
 /** A named instant on a time axis. */
 export interface Mark {
@@ -64,8 +65,8 @@ function writesBack(result: RunResult): number[] {
     ({ timings: { milestones, writeOutage, writeOutageMs } }) =>
       milestones.T8?.atMs ?? (writeOutageMs === null ? [] : (writeOutage?.toMs ?? [])),
   );
-  const { writeOutage: main, writeOutageMs, otherWriteOutages = [] } = result.timings;
-  const worst = longest([...(main ? [main] : []), ...otherWriteOutages]);
+  const { writeOutage: main, writeOutageMs } = result.timings;
+  const worst = longest(listWriteOutages(result));
   const ended = worst === main && writeOutageMs === null ? null : worst;
   return [...new Set([...ends, ...(ended ? [ended.toMs] : [])])];
 }
