@@ -102,5 +102,5 @@ it('stops before the fault, and sends no more requests, if the service does not 
   const { exitCode, output, result, folder } = await run('elsewhere', { clients: [service] }, ['--allow-commands']);
   const received = readFileSync(join(folder, 'logs', 'client-no-database.log'), 'utf8').match(/stored elsewhere/g);
   expect([exitCode, received?.length, result.faults], output).toEqual([3, 11, []]);
-  expect(output).toMatch(/Another database may have received 11 requests.*DATABASE_URL/);
+  expect(output).toMatch(/Another database may have received 11 requests[^]*DATABASE_URL/);
 });

@@ -156,10 +156,13 @@ it('keeps our tables from subscribers, and repairs one that they have stopped', 
   const library = runScenario('replica-kill', {
     compose: file,
     allowFaults: true,
-    dsn: 'postgresql://postgres@/shop',
+    dsn: 'postgresql:///shop',
     out: out[1],
   });
-  await expect(library).rejects.toMatchObject({ code: 'TABLE_PUBLISHED' });
+  await expect(library).rejects.toMatchObject({
+    code: 'TABLE_PUBLISHED',
+    hint: expect.stringMatching(/--dsn '?postgresql:\/\/\/by_schema/) as string,
+  });
   expect(await sql('db1', 'shop', "SELECT count(*) FROM pg_namespace WHERE nspname LIKE 'patroni%'")).toBe('0');
 
   for (const args of [hatest('spare'), ['run', 'steady', ...target('spare'), '--allow-faults']]) {

@@ -36,10 +36,10 @@ async function queryMember(found: FoundProject, node: StackNode, database: strin
   }
 }
 
-function describeChoice({ description, way }: FoundProject, database: string): string {
-  const formatUrl = (user: string): string =>
-    shellQuoted(`postgresql://${encodeURIComponent(user)}@/${encodeURIComponent(database)}`);
+/** A `--dsn` without a user keeps the superuser of the cluster's own configuration. */
+function describeChoice({ way }: FoundProject, database: string): string {
+  const formatUrl = (login: string): string => shellQuoted(`postgresql://${login}/${encodeURIComponent(database)}`);
   return way?.role === undefined
-    ? `Name it with --dsn ${formatUrl(description.superuser ?? description.user)}, and in --via if that names a database.`
-    : `Name it in --via, as in --via ${formatUrl(way.role)}.`;
+    ? `Add --dsn ${formatUrl('')}, or name it in the --dsn or --via that you gave.`
+    : `Name it in --via, as in --via ${formatUrl(`${encodeURIComponent(way.role)}@`)}.`;
 }
