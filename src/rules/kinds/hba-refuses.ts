@@ -46,12 +46,13 @@ function hbaRule(
       first.from === 'loopback' ? [caveat('Where localhost is ::1 too, you add the same line for ::1/128.')] : [];
     const isRejected = refused.some((one) => isRejectedByLine(files, one));
     const text = `${since}pg_hba of ${formatNodes(refused.map(({ to }) => to))} does not admit ${nameOf(files, first.user)} from ${callers} ${purpose}: ${harm(callers)}`;
-    const ruling = first.purpose === 'rewind' ? judgeLackOfRewind(subject, text) : undefined;
+    // A pg_hba that only bootstrap wrote may have been replaced since.
+    const isCertain = first.purpose === 'rewind' && first.to.postgres?.hbaFrom !== 'bootstrap';
+    const ruling = isCertain ? judgeLackOfRewind(subject, text) : { text };
     return {
       title: shows.title,
       severity: shows.severity,
-      text,
-      ...(ruling?.rulesOut && { ...ruling, ...assumeUnedited(first.to) }),
+      ...ruling,
       cause: refusalOf(files, first),
       logged: shows.logged,
       sign: shows.sign,

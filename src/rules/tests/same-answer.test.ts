@@ -46,14 +46,14 @@ const OF_OTHER_FAILURES: Readonly<Record<string, string>> = {
   'shutdown-nor-timeout': 'leader-network-loss',
   'shutdown-only-first': 'leader-network-loss',
 };
-const NEED_DIVERGENCE = ['hba-lacks-rewind', 'rewind-without-hints'];
+/** The audit estimates their outage. In a run the measured worst case decides, and the flawless history has quick checks. */
+const ESTIMATED = ['rise-slow'];
 
 it.each(Object.entries<Case>(CASES))('%s gets the same answer from run as from the audit', async (name, variation) => {
   const { objectives = OBJECTIVES } = variation;
   const input = await readInput(writeCluster(createFolder(), variation));
   const answers = objectivesOf(await planAudit(input, objectives), [], true);
-  // Only a leader that has diverged cannot rejoin without pg_rewind, and `leader-kill` need not make one.
-  const isMissed = !NEED_DIVERGENCE.includes(name) && answers.some(({ state }) => state === 'missed');
+  const isMissed = !ESTIMATED.includes(name) && answers.some(({ state }) => state === 'missed');
   const isOpen = answers.some(({ untested }) => untested !== undefined);
   const other = OF_OTHER_FAILURES[name];
   const ofAudit = isMissed ? 'fail' : isOpen ? 'inconclusive' : 'pass';
