@@ -59,8 +59,11 @@ const RUN_EXAMPLES = {
 export function program(finish: (result: CommandResult) => void): Command {
   const act =
     <A extends unknown[]>(work: (...args: A) => Promise<CommandResult>) =>
-    async (...args: A) =>
+    async (...args: A) => {
+      // From here on, no message repeats a secret of the command line. Commander passes the command last.
+      (await import('../commands/request/mask-options.js')).maskOptions((args.at(-1) as Command).opts());
       finish(await work(...args));
+    };
   const cli = new Command('patroni-chaos')
     .description('Breaks a real Patroni cluster in containers, and reports how long it was down and what was lost.')
     .version(packageVersion())
@@ -70,10 +73,6 @@ export function program(finish: (result: CommandResult) => void): Command {
     // It repeats a mistyped option with its value.
     .configureOutput({
       outputError: (text, write) => write(fitMessage(text.replace(/(?<=').*(?=')/g, withoutPassword))),
-    })
-    // From here on, no message repeats a secret of the command line.
-    .hook('preAction', async (_cli, command) => {
-      (await import('../commands/request/mask-options.js')).maskOptions(command.opts());
     })
     .exitOverride();
 
