@@ -10,7 +10,7 @@ export const bandwidth = defineFault({
   name: 'bandwidth',
   description: 'Limits the bandwidth between the target and the other nodes, by dropping the packets above `rate`.',
   parameters: z.strictObject({
-    rate: sizeSchema(8 * KB, 900 * MB, '/s').describe('The limit in each direction, such as 200kB/s.'),
+    rate: sizeSchema(8 * KB, 900 * MB, '/s').describe('The limit in each direction, such as 200kB/s. It is required.'),
   }),
   targets: 'any',
   peers: [],

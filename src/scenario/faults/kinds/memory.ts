@@ -7,7 +7,7 @@ export const memory = defineFault({
   name: 'memory',
   description: "Limits the target's memory, including its page cache.",
   parameters: z.strictObject({
-    size: sizeSchema(8 * MB, 1024 * GB).describe('The limit, such as 256MB.'),
+    size: sizeSchema(8 * MB, 1024 * GB).describe('The limit, such as 256MB. It is required.'),
   }),
   targets: 'any',
   peers: [],
