@@ -133,7 +133,10 @@ export class Audit {
     const { plan, endings } = this.known;
     for (const trial of drillTrials(plan, [...plan.drills, ...plan.leftOut, ...further])) {
       const expected = expectationsOn(trial.drill, trial.stack, trial.standard, this.request);
-      const runs = await this.store.keptRuns(trial.key, scenarioSchema.shape.expect.parse(expected));
+      const runs = await this.store.keptRuns(trial.key, {
+        expect: scenarioSchema.shape.expect.parse(expected),
+        isDrill: true,
+      });
       if (runs.length > 0) endings.set(trial.key, { trial, runs });
     }
   }

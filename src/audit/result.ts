@@ -8,7 +8,6 @@ import type { Sign } from '../history/no-cluster.js';
 import type { Placement } from '../history/placement.js';
 import type { ScriptStep } from '../run/rehearsal/script/shell.js';
 import type { FileList } from '../deployment/sources/folder/file-list.js';
-import type { DrillSummary } from '../verdict/explain/drill-summary.js';
 import type { Verdict } from '../verdict/checks/result.js';
 import type { HarmKind } from '../verdict/hazards/harms.js';
 import type { ClusterPicture } from './cluster/describe.js';
@@ -41,7 +40,7 @@ export interface Measure {
   /** Of a `loss`, as a clause: the direct writes that are missing. `value` does not count them. */
   erased?: string;
   /** Of an `outage` whose end the run did not see. */
-  unended?: DrillSummary['unended'];
+  unended?: 'for-good' | 'cut-short' | undefined;
   /** The user's service that had not recovered when the run ended. */
   serviceDown?: string;
   /** It is the consequence of this harm in the same drill, and so has its causes. */

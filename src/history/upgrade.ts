@@ -17,12 +17,17 @@ export function upgradeHistory(stored: readonly StoredEvent[]): HistoryEvent[] {
   );
 }
 
+const STOPPED = /^(ran until its heal|timeout)(:|$)/;
+
 function upgradeEvent(event: StoredEvent): HistoryEvent {
   if (event.kind === 'fault') return { ...event, target: upgradeTarget(event.target) };
   // 0.1.0 had one route, and did not record it.
   if (event.kind === 'config') return { ...event, route: event.route ?? DEFAULT_ROUTE };
   if (event.kind === 'proxy-server')
     return { ...event, port: event.port ?? DEFAULT_ROUTE[event.backend === 'postgres_rw' ? 'write' : 'read'] };
+  // Up to 0.15.0, only its outcome told that we had stopped a step.
+  if (event.kind === 'step' && event.stage === 'ended' && (event.name === 'surge' || STOPPED.test(event.outcome ?? '')))
+    return { sinceMs: event.t, ...event };
   if (event.kind !== 'run-start') return event;
   // A stack could once be brought up ahead of its run.
   const { aheadMs, ...start } = event;

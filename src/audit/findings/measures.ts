@@ -27,11 +27,14 @@ interface Topic {
 
 const leads = ({ steps }: Drill): boolean => steps.some((step) => 'lead' in step);
 
+const failsOver = (drill: Drill): boolean => demands(drill, 'takeover');
+
 const TOPICS: readonly Topic[] = [
   { kind: 'split-brain', checks: ['stale-writes', 'routed-split-brain'], read: read.splitBrain },
   { kind: 'misroutes', checks: ['misroutes'], read: read.misroutes },
   { kind: 'loss', checks: ['lost-writes'], more: ['clients'], read: read.loss },
-  { kind: 'outage', checks: ['write-outage'], more: ['writes-return', 'routes', 'takeover'], read: read.outage },
+  { kind: 'outage', checks: ['write-outage'], more: ['routes'], isOf: (one) => !failsOver(one), read: read.outage },
+  { kind: 'outage', checks: ['write-outage'], more: ['routes', 'leader'], isOf: failsOver, read: read.outage },
   {
     kind: 'hang',
     checks: ['hung-sessions'],
@@ -60,8 +63,7 @@ const TOPICS: readonly Topic[] = [
   },
   {
     kind: 'stuck',
-    checks: ['old-leader'],
-    more: ['rejoin'],
+    checks: ['rejoin'],
     isOf: (one) => demands(one, 'old-leader-returns'),
     read: read.oldLeader,
   },
@@ -164,10 +166,10 @@ function doubtOf(topic: Topic, checks: readonly Check[]): string | undefined {
 
 /** A check without a topic, such as `baseline`, bears on them all. So does a failover that did not come. */
 function doubtOfRun(checks: readonly Check[], topics: readonly Topic[], drill: Drill): string | undefined {
-  const asked = (['takeover', 'writes-return'] as const).filter((name) => demands(drill, name));
+  const asked = failsOver(drill) ? (['leader'] as const) : [];
   // A doubt about reads leaves no objective open, and `machine` only repeats which other checks are in doubt.
   const bearsOnAll = (check: Check): boolean =>
-    check.name === 'takeover' ||
+    asked.some((name) => name === check.name) ||
     !(hasTag(check.name, 'read-route', 'machine') || topics.some((one) => isAbout(check, one)));
   return whyOpen(
     checks,

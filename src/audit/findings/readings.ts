@@ -12,6 +12,7 @@ import { describeErased } from '../../verdict/measure/writes/erased-writes.js';
 import { quoteLastErrors, staysDown } from '../../verdict/measure/routes/services.js';
 import { findDefinition } from '../../verdict/checks/index.js';
 import { findLoadWorstCase } from '../../verdict/explain/load-outages.js';
+import { listRecords } from '../../verdict/explain/outage-end.js';
 
 /** The numbers of a run in words, for each kind of harm. Whether one is a harm, only the run's checks say. */
 
@@ -70,16 +71,19 @@ export function misroutes(
 const HICCUPS_MS = 1000;
 
 export function outage(result: RunResult, isHarm: boolean): Reading {
-  const { timings, rejoin, drill, outages: records } = result;
+  const { timings, rejoin } = result;
   const [{ writeOutages }, worstCase] = [timings, findLoadWorstCase(result)];
   if (!writeOutages) return occurred('outage', false, 'unknown', 'it is unknown for how long writes were down');
   const { count, longestMs, totalMs } = writeOutages;
-  const { downtime, lastsUntilHeal = false, unended } = drill ?? {};
-  const end = records[0]?.end;
+  const records = listRecords(result, 'route');
+  const [longest] = records.toSorted((a, b) => b.measuredMs - a.measuredMs);
+  const ends = records.map(({ end }) => end);
+  const lastsUntilHeal = ends.includes('endless') || ends.includes('never');
+  const unended = ends.includes('never') ? 'for-good' : longest?.end === 'cut-short' && 'cut-short';
   // The heal may have come when writes were about to return, so this claims less than `lastsUntilHeal`.
-  const isHealed = !lastsUntilHeal && (end === 'endless' || end === 'healed');
-  const isSummed = downtime && (isHarm || downtime.ms >= longestMs + HICCUPS_MS);
-  const { ms, outages } = isSummed ? downtime : { ms: longestMs, outages: 1 };
+  const isHealed = !lastsUntilHeal && records[0]?.end === 'healed';
+  const isSummed = longest && (isHarm || longest.measuredMs >= longestMs + HICCUPS_MS);
+  const [ms, outages] = isSummed ? [longest.measuredMs, longest.parts?.length ?? 1] : [longestMs, 1];
   const reading: Reading = {
     ...timed('outage', ms, lastsUntilHeal || isHealed, 'writes were down'),
     ...(isHealed && { lastsUntilHeal, isHealed }),
@@ -102,8 +106,8 @@ export function outage(result: RunResult, isHarm: boolean): Reading {
   return { ...reading, short: 'indefinitely, without a standby', text, follows: 'stuck' };
 }
 
-export function readOutage({ drill, timings }: RunResult, isHarm: boolean): Reading {
-  const ms = drill?.lastingReadOutageMs ?? (timings.readOutage ? durationOf(timings.readOutage) : 0);
+export function readOutage({ timings }: RunResult, isHarm: boolean): Reading {
+  const ms = timings.readOutage ? durationOf(timings.readOutage) : 0;
   const reading = timed('read-outage', ms, isHarm, 'reads were down');
   return ms === 0 && !isHarm ? { ...reading, short: 'none', text: 'reads went on' } : reading;
 }

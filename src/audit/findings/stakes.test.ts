@@ -33,10 +33,10 @@ describe('a failed check', () => {
 
   it.each([
     [['read-outage'], ['read-outage']],
-    [['read-outage', 'old-leader'], ['stuck']],
-    [['convergence', 'old-leader'], ['stuck']],
+    [['read-outage', 'rejoin'], ['stuck']],
+    [['convergence', 'rejoin'], ['stuck']],
     [
-      ['duplicated-writes', 'old-leader'],
+      ['duplicated-writes', 'rejoin'],
       ['stuck', 'duplicated-writes'],
     ],
     [
@@ -103,7 +103,7 @@ describe('the objective that a harm misses', () => {
     [{}, {}, undefined],
     [{ unended: 'for-good' }, {}, 'rto'],
     [{}, failing('routes'), 'rto'],
-    [{}, failing('takeover'), 'rto'],
+    [{}, failing('leader'), 'rto'],
   ])('is the RTO without a limit only for an outage without an end, case %#', (harm, run, missed) => {
     expect(findMissed({ kind: 'outage', ...harm }, { objectives: {}, ...run })).toBe(missed);
   });

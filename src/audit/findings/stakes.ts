@@ -13,6 +13,7 @@ import { isBugOfTwin } from '../plan/known-bugs.js';
 import type { Measure } from '../result.js';
 import type { Warning } from '../../rules/rule.js';
 import { findCheck, type CheckName } from '../../verdict/checks/index.js';
+import { demands } from '../twin/expectations.js';
 
 /** The harms that only `--rto` limits, or no objective at all. No other harm leaves the objectives met. */
 const TOLERABLE: readonly HarmKind[] = ['outage', 'hang', 'unanswered', 'read-outage', 'failover', 'stale-reads'];
@@ -74,7 +75,8 @@ function objectiveOf(
   if (objectives.rtoMs !== undefined || kind === 'misroutes' || kind === 'no-route') return name;
   const hasFailed = (check: CheckName): boolean =>
     findCheck(result.checks, check)?.verdict === 'fail' && !result.drill?.excused?.includes(check);
-  const isEndless = unended === 'for-good' || hasFailed('routes') || hasFailed('takeover');
+  const isEndless =
+    unended === 'for-good' || hasFailed('routes') || (demands(drill, 'takeover') && hasFailed('leader'));
   return kind === 'outage' && (isEndless || (lastsUntilHeal && drill.isBasic)) ? name : undefined;
 }
 
@@ -84,7 +86,9 @@ function missesWithAnyWay({ result, drill, objectives }: PlannedRun): boolean {
   // Without an RTO, the limit of that check is only a forecast.
   if (objectives.rtoMs !== undefined && findCheck(checks, 'write-outage')?.isMissedOnAnyRoute) return true;
   const isOfWay = drill.situations.some((one) => one === 'proxy-lost' || one === 'holder-lost');
-  return (!drill.isSurvived && !isOfWay) || findCheck(checks, 'takeover')?.verdict === 'fail';
+  return (
+    (!drill.isSurvived && !isOfWay) || (demands(drill, 'takeover') && findCheck(checks, 'leader')?.verdict === 'fail')
+  );
 }
 
 /** Why a harm that the run has shown need not be one of the user's cluster, or has no known size. */

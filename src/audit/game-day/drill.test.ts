@@ -351,7 +351,7 @@ describe('the drills', () => {
     ['haproxy', undefined, 'no rule knows its cause'],
   ] as const)('advise on sessions that hang at %s', async ([router, advice, short]) => {
     const route = { name: 'way', router, write: '', read: '' };
-    const drill = { excused: [], lastsUntilHeal: false, neverAnswered: { count: 3 } };
+    const drill = { excused: [], neverAnswered: { count: 3 } };
     const { result, store } = await day({
       shows: (name) => (name === 'host-dies' ? { other: { route, drill }, checks: { 'never-answered': 'fail' } } : {}),
     });
@@ -361,7 +361,7 @@ describe('the drills', () => {
   });
 
   it('count a Service that follows late after an outage of the API as part of that outage', async () => {
-    const route = { name: 'way', router: 'kube-service', write: '', read: '' };
+    const route = { name: 'haproxy', router: 'kube-service', write: '', read: '' };
     const shows = (name: string) =>
       name === 'dcs-lost' ? { downMs: 111_000, healMs: 80_000, misrouted: 277, other: { route } } : {};
     const { result } = await day({ drills: 'dcs-lost', shows });
@@ -413,7 +413,7 @@ describe('the drills', () => {
   it('stop at the first that leaves a member out, and say what to do', async () => {
     const checks = [
       {
-        name: 'old-leader',
+        name: 'rejoin',
         verdict: 'fail',
         expected: '',
         measured: '',

@@ -58,7 +58,7 @@ export class ClusterDrills extends Audit {
   async listFinished(): Promise<DrillOutcome[]> {
     const finished: string[] = [];
     for (const { key, scenario, take } of await this.listTasks()) {
-      const runs = await this.store.keptRuns(key, scenario.expect);
+      const runs = await this.store.keptRuns(key, scenario);
       const last = runs.at(-1);
       if (last && !take(runs, last).isOpen) finished.push(key);
     }

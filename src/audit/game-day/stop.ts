@@ -18,5 +18,5 @@ export function listMembersDown(before: StateReading, after: StateReading): NonN
 /** The remedy of a run, if that is about a member which has not rejoined. */
 export function findRejoinRemedy({ checks, remedy, interrupted }: RunResult): string | undefined {
   const name = tellingCheck('fail', checks)?.name;
-  return !interrupted && (name === 'old-leader' || name === 'rejoin') ? remedy : undefined;
+  return !interrupted && name === 'rejoin' ? remedy : undefined;
 }

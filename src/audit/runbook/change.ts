@@ -126,6 +126,7 @@ const NO_FAULT: Drill = {
 /** The runbook as a scenario. It may cost an outage, but no write and no failover. @throws as prepareDrill */
 export async function prepareRehearsal(plan: Plan, change: Change, additions: Additions): Promise<Runnable> {
   const { scenario } = await prepareChanged(plan, change, changedTrial(change, NO_FAULT), additions);
+  delete scenario.isDrill;
   const stack = scenario.change?.before ?? scenario.stack;
   const { name, steps, expect, recoveryTimeout } = scenarioSchema.parse({
     name: 'rehearsal',

@@ -117,8 +117,7 @@ it.for([...CHECKS.map(({ name }) => name), 'of-a-later-release'])('no PASS stand
       const { page } = judged(trial.key, runs);
       expect(verdictLabel(page).label).not.toBe('PASS');
       // The manual names the findings that leave the exit code at 0.
-      const mayExitWith0 =
-        /^(leader|timeline|readers-leave|read-outage|write-outage|writes-return|hung-sessions|never-answered)$/;
+      const mayExitWith0 = /^(leader|timeline|readers-leave|read-outage|write-outage|hung-sessions|never-answered)$/;
       if (page.verdict === 'pass') expect(name).toMatch(mayExitWith0);
       expect(page.findings.filter(({ standsApart }) => !standsApart)).not.toEqual([]);
       const headline = headlineOf(page);
@@ -288,9 +287,9 @@ describe.for(Object.entries({ twin, cluster }))('on a %s', ([, { trials, judged 
   it('a check that is missing or inconclusive leaves the objectives undecided that rest on it', () => {
     const all = ['rto', 'rpo', 'one-primary', 'integrity'];
     const restOn = {
-      ...{ 'write-outage': ['rto'], 'writes-return': ['rto'], misroutes: ['rto'], 'hung-sessions': ['rto'] },
+      ...{ 'write-outage': ['rto'], misroutes: ['rto'], 'hung-sessions': ['rto'] },
       ...{ 'never-answered': ['rto'], 'lost-writes': ['rpo'], 'stale-writes': ['one-primary'] },
-      ...{ 'routed-split-brain': ['one-primary'], convergence: ['integrity'], 'old-leader': ['integrity'] },
+      ...{ 'routed-split-brain': ['one-primary'], convergence: ['integrity'], rejoin: ['integrity'] },
       ...{ 'duplicated-writes': ['integrity'], 'unexpected-writes': ['integrity'], takeover: all, baseline: all },
       ...{ 'fault-effective': all, observation: all, 'harness-health': all },
     };

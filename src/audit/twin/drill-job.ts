@@ -45,6 +45,7 @@ export async function prepareDrill(
     tags: ['audit'],
     stack: { ...(firstLeader !== undefined && { firstLeader }), ...(stack.routes && { routes: stack.routes }) },
     load,
+    isDrill: true,
     isWorstCase: true,
     failoverTimeout: seconds(findFailoverWaitMs(standard)),
     ...(recoveryTimeout !== undefined && { recoveryTimeout }),

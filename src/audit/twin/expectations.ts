@@ -20,8 +20,7 @@ export function demands(drill: Drill, demand: Demand): boolean {
 export function expectationsOf(drill: Drill, standard: Standard, { project }: Stack, withData: boolean): Expectations {
   const { configuration, promises, objectives } = standard;
   const { forces = [], isSurvived } = drill;
-  const { rtoMs, rpoMs } = objectives;
-  const mayLose = !forces.includes('loss') && !promises.keepsWrites;
+  const { rtoMs } = objectives;
   const foretoldMs = Math.max(configuration.failoverMs ?? Infinity, drill.forecast?.outageMs ?? 0);
   const limitMs = rtoMs ?? foretoldMs + promises.spreadMs;
   const [stays, returns] = [demands(drill, 'leader-stays'), demands(drill, 'old-leader-returns')];
@@ -31,7 +30,7 @@ export function expectationsOf(drill: Drill, standard: Standard, { project }: St
     configuration,
   );
   return {
-    leader: stays ? 'stays' : 'any',
+    leader: stays ? 'stays' : demands(drill, 'takeover') ? 'fails-over' : 'any',
     timeline: stays ? 'same' : 'any',
     writeOutage: forces.includes('outage') || !Number.isFinite(limitMs) ? 'any' : atMost(limitMs),
     lostWrites: lossOf(drill, standard),
@@ -39,27 +38,24 @@ export function expectationsOf(drill: Drill, standard: Standard, { project }: St
     ...(forces.includes('misroutes') && { misroutes: '>= 0' }),
     // A consumer can get a row that the cluster then loses, whatever keeps its slot.
     ...(drill.consumer && { subscriber: { ahead: '>= 0' } }),
-    // `any` gives a node up after a minute, and a recovery with data can take longer.
-    ...(returns && { rejoin: withData && promises.rejoins !== false && isSurvived ? { within: '10min' } : 'any' }),
-    drill: {
-      ...(rtoMs !== undefined && !forces.includes('outage') && { isRto: true }),
-      ...(mayLose && rpoMs !== undefined && rpoMs > 0 && { rpo: formatObjective(rpoMs) }),
-      ...(demands(drill, 'takeover') && { takeover: true }),
-      ...(demands(drill, 'writes-return') && { writesReturn: forces.includes('outage') ? 'any' : true }),
-      ...(returns && { oldLeaderReturns: true }),
-      ...(demands(drill, 'readers-leave') && { readersLeave: true, ...lagLimitOf(standard) }),
-      hungSessions: forces.includes('hang') ? 'any' : rtoMs === undefined ? 'with-outage' : atMost(rtoMs),
-      ...(!isSurvived && { foretoldOutage: 'until-heal' }),
-      ...(isBugExcused && { excusedBugs: [FROZEN_CONNECTIONS.id] }),
-    },
+    // `eventually` gives a node up after a minute, and a recovery with data can take longer.
+    ...(returns && {
+      rejoin: withData && promises.rejoins !== false && isSurvived ? { within: '10min' } : 'eventually',
+    }),
+    ...(rtoMs !== undefined && !forces.includes('outage') && { worstCase: true }),
+    ...(demands(drill, 'writes-return') && {
+      beforeHeal: forces.includes('outage') ? 'any' : isSurvived ? 'recovered' : 'up',
+    }),
+    ...(demands(drill, 'readers-leave') && { readersLeave: lagLimitOf(standard) }),
+    hungSessions: forces.includes('hang') ? 'any' : rtoMs === undefined ? 'with-outage' : atMost(rtoMs),
+    excusedBugs: isBugExcused ? [FROZEN_CONNECTIONS.id] : [],
   };
 }
 
 function lossOf(drill: Drill, { promises, objectives: { rpoMs } }: Standard): Expectations['lostWrites'] & {} {
   if (drill.forces?.includes('loss')) return '>= 0';
   if (rpoMs === 0 || promises.keepsWrites) return 0;
-  // `drill.rpo` limits it.
-  if (rpoMs !== undefined) return '>= 0';
+  if (rpoMs !== undefined) return `<= ${formatObjective(rpoMs)}`;
   return demands(drill, 'loses-nothing') ? 0 : { sync: '>= 0', async: 'bounded' };
 }
 

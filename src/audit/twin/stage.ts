@@ -89,7 +89,7 @@ async function takeKept(
   { key, scenario, take }: Task,
   store: AuditStore,
 ): Promise<ReturnType<Task['take']> | undefined> {
-  const runs = await store.keptRuns(key, scenario.expect);
+  const runs = await store.keptRuns(key, scenario);
   const last = runs.at(-1);
   return last && take(runs, last);
 }

@@ -106,14 +106,14 @@ export class AuditStore {
     return makeRunDirectory(join(this.path, this.runOf(key, this.countRuns(key) + 1)));
   }
 
-  /** All runs of a key, in order of time. `expect`: as for readRun. */
-  async keptRuns(key: string, expect: Scenario['expect']): Promise<KeptRun[]> {
+  /** All runs of a key, in order of time. `limits`: as for readRun. */
+  async keptRuns(key: string, { expect, isDrill }: Limits): Promise<KeptRun[]> {
     const kept: KeptRun[] = [];
     const count = this.countRuns(key);
     for (let number = 1; number <= count; number += 1) {
       const run = this.runOf(key, number);
-      const result = await readRun(join(this.path, run), expect);
-      if (result) kept.push({ run, result, ...(expect.drill && !result.drill && { harms: this.notedHarms(run) }) });
+      const result = await readRun(join(this.path, run), { expect, isDrill });
+      if (result) kept.push({ run, result, ...(isDrill && !result.drill && { harms: this.notedHarms(run) }) });
     }
     return kept;
   }
@@ -182,6 +182,8 @@ function comparable(text: string): object {
   return { ...stack, changes: [], settings: { haproxyWorkaround: false, ...settings }, ...(!isUsual && { programs }) };
 }
 
+type Limits = Pick<Scenario, 'expect' | 'isDrill'>;
+
 function formatHeader(): string {
   return `# Stored by patroni-chaos ${packageVersion()}\n`;
 }
@@ -190,18 +192,18 @@ function formatHeader(): string {
  * The result of a stored run; undefined if it left nothing to judge. Two kinds are judged from their history first, and
  * get new reports: one that was killed, and one of a release that held its drills to less than `expect`.
  */
-async function readRun(directory: string, expect: Scenario['expect']): Promise<RunResult | undefined> {
+async function readRun(directory: string, limits: Limits): Promise<RunResult | undefined> {
   const file = (name: string): string => join(directory, name);
   const parsed = existsSync(file('run.json')) ? parseResult(readFileSync(file('run.json'), 'utf8')) : undefined;
   const stored = parsed && 'result' in parsed ? parsed.result : undefined;
-  if (stored && (stored.drill?.excused || !expect.drill)) return stored;
+  if (stored && (stored.drill?.excused || !limits.isDrill)) return stored;
   if (!existsSync(file('history.ndjson')) || !existsSync(file('scenario.yaml'))) return stored;
   // Loaded here, since `audit --static` has no run to judge.
   const { judge } = await import('../../verdict/judge/judge.js');
   const { writeReports } = await import('../../run/output/reports.js');
   try {
     const events = await readHistory(file('history.ndjson'));
-    const scenario = { ...(await loadScenarioFile(file('scenario.yaml'), { hasRun: true })).scenario, expect };
+    const scenario = { ...(await loadScenarioFile(file('scenario.yaml'), { hasRun: true })).scenario, ...limits };
     const result = {
       ...judge(scenario, events, packageVersion()),
       ...(stored && { seed: stored.seed, startedAt: stored.startedAt }),

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { scenarioSchema } from '../../scenario/file/schema.js';
 import { judge } from '../../verdict/judge/judge.js';
 import { readStoredRun } from './stored-run.js';
+import { upgradeScenario } from '../../scenario/file/upgrade.js';
 
 const DRILL = { takeover: true, writesReturn: true, oldLeaderReturns: true, hungSessions: '<= 60s' };
 
@@ -11,7 +12,9 @@ it.for(['switchover', 'hosts-leader-network-loss'])(
     const { scenario, events } = readStoredRun(name);
     const judgeUntil = (ms: number, writeOutage = '<= 60s') =>
       judge(
-        scenarioSchema.parse({ ...scenario, expect: { ...scenario.expect, writeOutage, drill: DRILL } }),
+        scenarioSchema.parse(
+          upgradeScenario({ ...scenario, expect: { ...scenario.expect, writeOutage, drill: DRILL } }),
+        ),
         events.filter(({ t }) => t <= ms),
       );
     const { verdict, cause, timings, durationMs } = judgeUntil(Infinity);

@@ -393,7 +393,7 @@ it.for([
 it('giving way to the winner ends an election, and is not why the key was free', () => {
   const { verdict, cause, details } = replay('causes/permissions-everywhere');
   expect(verdict).toBe('fail');
-  expect(cause).toMatch(/no node took the leader key\. .*has invalid permissions/);
+  expect(cause).toMatch(/no node took the leader key, since patroni2 failed to start .*has invalid permissions/);
   expect(`${cause} ${details}`).not.toContain('less WAL');
 });
 

@@ -43,7 +43,7 @@ export function findLimitMs({ userOptions, expect: { writeOutage } }: Scenario):
 /** The limit that holds for every route, session and client. That of a built-in scenario is about its first route. */
 function findUsersLimitMs(scenario: Scenario): number | undefined {
   const isOwn = listWritten(scenario).limits.some(({ origin }) => origin === 'user');
-  if (!isOwn || scenario.expect.drill || scenario.stack.project) return scenario.userOptions?.rtoMs;
+  if (!isOwn || scenario.isDrill || scenario.stack.project) return scenario.userOptions?.rtoMs;
   const limits = [findLimitMs(scenario) ?? [], ...listClientLimitsMs(scenario)].flat();
   return limits.length === 0 ? undefined : Math.max(...limits);
 }
@@ -111,8 +111,8 @@ export async function outlastRto(scenario: Scenario, context: Context): Promise<
 /** Waits until each connection without a timeout that waits now has its answer, or has waited beyond the RTO. */
 export async function awaitAnswers(scenario: Scenario, context: Context, latestMs = Infinity): Promise<void> {
   const { clock, signal, listUnanswered } = context;
-  const ofDrill = scenario.expect.drill?.hungSessions;
-  const patienceMs = outlast(isUpperLimit(ofDrill) ? ofDrill.value : scenario.userOptions?.rtoMs, scenario);
+  const { hungSessions } = scenario.expect;
+  const patienceMs = outlast(isUpperLimit(hungSessions) ? hungSessions.value : scenario.userOptions?.rtoMs, scenario);
   const beganMs = clock.now();
   const isAwaited = (startMs: number): boolean => startMs < beganMs && clock.now() < startMs + patienceMs;
   while (clock.now() < latestMs && listUnanswered().some(isAwaited)) await sleep(100, signal);
@@ -128,9 +128,9 @@ export async function outlastOutage(
   context: Context & Pick<StepContext, 'loop'>,
   isUntilFailover: boolean,
 ): Promise<void> {
-  const { userOptions, stack, expect, departures = [] } = scenario;
+  const { userOptions, stack, isDrill, departures = [] } = scenario;
   const { view, clock, signal, loop } = context;
-  if (stack.project || expect.drill || departures.some(({ kind }) => kind === 'restart')) return;
+  if (stack.project || isDrill || departures.some(({ kind }) => kind === 'restart')) return;
   const beganMs = clock.now();
   const awaitWrites = async (routes: readonly string[], endMs: number): Promise<boolean> => {
     while (clock.now() < endMs && areWritesDown(view, beganMs, routes)) await sleep(20, signal);

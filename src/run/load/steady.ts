@@ -42,7 +42,7 @@ export interface SteadyOptions {
 
 /** The steady phase of a run. An application's test does not depend on our writer's pace, so it only waits. */
 export async function runSteadyPhase(run: RunState, workload: Pick<Workload, 'setRates'>): Promise<void> {
-  const { steady, load, adaptiveLoad, expect, testExpects } = run.options.scenario;
+  const { steady, load, adaptiveLoad, isDrill = false, testExpects } = run.options.scenario;
   const { view, signal } = run;
   let loweredLoad: Rates | undefined;
   const begin = (): void =>
@@ -62,7 +62,7 @@ export async function runSteadyPhase(run: RunState, workload: Pick<Workload, 'se
     forMs: steady.ms,
     writesPerSecond: settled ?? load.writesPerSecond,
     lower: adaptiveLoad ? lower : undefined,
-    isDrill: expect.drill !== undefined,
+    isDrill,
     answered: () => view.answered,
     begin,
     signal,

@@ -1,9 +1,8 @@
 import { z } from 'zod';
-import { parseComparison, parseCount } from '../../core/comparison.js';
+import { isUpperLimit, parseComparison, parseCount, type Comparison } from '../../core/comparison.js';
 import { duration, durationOr } from '../../core/duration.js';
 import { parsed } from '../../core/parsed.js';
 import { expectedClientsSchema } from './expected-clients.js';
-import { expectedDrillSchema } from './expected-drill.js';
 import { boundedSchema, COUNT, countSchema, exactCount, lengthOr, parseLength } from './limits.js';
 
 const MEANS = ['rewind', 'basebackup', 'restart'] as const;
@@ -35,6 +34,11 @@ const staleReadsSchema = z.union(
   { error: STALE_READS },
 );
 
+function parseLossSpan(text: string): Comparison | null {
+  const span = parseLength(text);
+  return isUpperLimit(span) ? span : null;
+}
+
 const TIMELINE = ['+1', 'same', 'any'] as const;
 
 /** `ifAbsent` tells the manual what holds without a key that has no default value. */
@@ -45,10 +49,11 @@ const EXPECT = 'expected a map with at least leader and writeOutage: { leader: a
 export const expectSchema = z.strictObject(
   {
     leader: z
-      .enum(['changes', 'stays', 'any'])
+      .enum(['changes', 'fails-over', 'stays', 'any'])
       .describe(
         'With `changes`, the run must end with a different leader than it began with. With `stays`, the leader ' +
-          'must not change. `any` allows both.',
+          'must not change. `any` allows both. With `fails-over`, another node must take over before the first heal. ' +
+          'If writes went on without that, the run is inconclusive.',
       ),
     winner: z.string().optional().describe('The node that must be the leader at the end, such as patroni3.'),
     writeOutage: lengthOr(['predicted', 'promised', 'none', 'any']).describe(
@@ -58,6 +63,29 @@ export const expectSchema = z.strictObject(
         'nodes the faults hit. With `none`, every write must succeed. `any` allows an outage of any length, ' +
         'but writes must work again in the end.',
     ),
+    worstCase: z
+      .boolean()
+      .optional()
+      .describe('`writeOutage` must also hold with the worst timing of the timers, as an RTO must.'),
+    beforeHeal: z
+      .enum(['recovered', 'up', 'any'])
+      .optional()
+      .describe(
+        'With `recovered`, writes and reads must come back by themselves, before the heal. A stall that began ' +
+          'in the second half of the fault without a promotion is excused, except with `up`. `any` allows an outage ' +
+          'that only the heal ends.',
+      ),
+    hungSessions: lengthOr(['with-outage', 'any'])
+      .optional()
+      .describe(
+        "How long sessions and drivers may hang: a time, or `with-outage` for 10 s more than the cluster's " +
+          'outage. Unless it is `any`, connections without a timeout must be answered too.',
+      ),
+    excusedBugs: z
+      .array(z.string())
+      .optional()
+      .meta({ readOnly: true })
+      .describe("Known bugs that only a drill's twin has, and not the user's cluster."),
     failedWrites: countSchema
       .optional()
       .describe(
@@ -77,10 +105,21 @@ export const expectSchema = z.strictObject(
           'count, it applies to the number of stale reads. If you give a time, such as "< 5s", it limits how far ' +
           'the stalest read lagged behind the writes.',
       ),
+    readersLeave: z
+      .strictObject({
+        lagLimitBytes: z
+          .int()
+          .nonnegative()
+          .optional()
+          .describe('The lag at which they should. A run with less WAL proves nothing.'),
+      })
+      .optional()
+      .describe('Readers must leave a replica that stays behind, before the first heal.'),
     lostWrites: z
       .union(
         [
-          countSchema,
+          exactCount(COUNT),
+          parsed((text) => parseComparison(text, parseCount) ?? parseLossSpan(text), COUNT),
           z.strictObject({
             sync: countSchema.prefault(0).describe('The count that applies if the cluster runs in synchronous mode.'),
             async: boundedSchema
@@ -97,7 +136,7 @@ export const expectSchema = z.strictObject(
       .prefault(0)
       .describe(
         'How many acknowledged writes are allowed to be missing at the end. If you leave `lostWrites` out, any ' +
-          'lost write fails the run, even with asynchronous replication. Give one count, such as 0 or "< 10", or ' +
+          'lost write fails the run, even with asynchronous replication. Give one count, such as 0 or "< 10", a span of time, such as "<= 5s", or ' +
           'give a map with the keys `sync` and `async`. The defaults of `sync` and `async` apply only if you ' +
           'give such a map.',
       ),
@@ -178,7 +217,6 @@ export const expectSchema = z.strictObject(
       }),
     watchdogResets: countSchema.optional().describe('How many times the emulated watchdog must reset a node.'),
     clients: expectedClientsSchema.optional(),
-    drill: expectedDrillSchema.optional(),
     readOnly: z
       .enum(['everywhere', 'replicas'])
       .optional()
@@ -196,9 +234,13 @@ export const expectSchema = z.strictObject(
       ),
     rejoin: z
       .union(
-        [rejoinSchema, z.enum(['never', 'any']), z.enum(MEANS).transform((means) => rejoinSchema.parse({ means }))],
+        [
+          rejoinSchema,
+          z.enum(['never', 'eventually', 'any']),
+          z.enum(MEANS).transform((means) => rejoinSchema.parse({ means })),
+        ],
         {
-          error: `expected never, any, ${MEANS.join(', ')}, or a map with means, within or notBefore`,
+          error: `expected never, eventually, any, ${MEANS.join(', ')}, or a map with means, within or notBefore`,
         },
       )
       .optional()
@@ -206,7 +248,8 @@ export const expectSchema = z.strictObject(
         'By which method, and how soon, the old leader must rejoin the cluster as a streaming replica. ' +
           '`rejoin: rewind` is short for `rejoin: { means: rewind }`, and likewise for the other methods. With ' +
           '`never`, the node must not rejoin, and the cluster must recover without it. With `any`, the run can ' +
-          'pass whether or not the node rejoins.',
+          'pass whether or not the node rejoins. With `eventually` it must, but the run does not wait for a node ' +
+          'that is stuck.',
       ),
   },
   { error: ({ code }) => (code === 'invalid_type' ? EXPECT : undefined) },

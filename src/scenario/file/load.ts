@@ -199,7 +199,7 @@ async function builtInLike({ name, steps, expect }: Scenario): Promise<Scenario 
  */
 async function forgetEarlierRun(scenario: Scenario, hasOtherStack: boolean): Promise<void> {
   const isFitted = scenario.departures !== undefined || scenario.isWorstCase === true;
-  const file = isFitted && !scenario.expect.drill ? fileOfScenario(scenario.name) : undefined;
+  const file = isFitted && !scenario.isDrill ? fileOfScenario(scenario.name) : undefined;
   const original = file === undefined ? undefined : await loadScenarioFile(file, { hasRun: true });
   const isUnedited = isDeepStrictEqual(original?.scenario.expect, scenario.expect);
   if (hasOtherStack) delete scenario.missingPremise;
@@ -207,7 +207,7 @@ async function forgetEarlierRun(scenario: Scenario, hasOtherStack: boolean): Pro
   delete scenario.isBuiltIn;
   delete scenario.departures;
   delete scenario.adapted;
-  if (!scenario.expect.drill) delete scenario.isWorstCase;
+  if (!scenario.isDrill) delete scenario.isWorstCase;
 }
 
 /**

@@ -86,3 +86,33 @@ it('throws on no value, and changes nothing the second time', () => {
     { seed: 1, numRuns: 500 },
   );
 });
+
+it.each<[object, object]>([
+  [
+    { takeover: true, oldLeaderReturns: true },
+    { leader: 'fails-over', rejoin: 'eventually' },
+  ],
+  [
+    { writesReturn: true, isRto: true },
+    { beforeHeal: 'recovered', worstCase: true },
+  ],
+  [{ writesReturn: true, foretoldOutage: 'until-heal' }, { beforeHeal: 'up' }],
+  [
+    { writesReturn: 'any', hungSessions: 'any' },
+    { beforeHeal: 'any', hungSessions: 'any' },
+  ],
+  [{ readersLeave: true, lagLimitBytes: 9 }, { readersLeave: { lagLimitBytes: 9 } }],
+  [
+    { rpo: '5s', excusedBugs: ['a'] },
+    { lostWrites: '<= 5s', excusedBugs: ['a'] },
+  ],
+])('the stored drill %j means %j', async (drill, limits) => {
+  const [steps, any] = [[kill('leader'), { heal: 'all' }], { leader: 'any', writeOutage: 'any' }];
+  const today = await load({ steps, isDrill: true, expect: { ...any, excusedBugs: [], ...limits } });
+  expect(await load({ steps, expect: { ...any, drill } })).toEqual(today);
+});
+
+it('refuses a drill with an unknown key', async () => {
+  const written = { leader: 'any', writeOutage: 'any', drill: { takover: true } };
+  await expect(load({ expect: written })).rejects.toMatchObject({ code: 'SCENARIO_INVALID' });
+});

@@ -3,16 +3,16 @@ import { isMapping } from '../../cluster/topology/pass-through-settings.js';
 import { CLOSED_PORT } from '../../cluster/topology/layout.js';
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { upgradeTarget } from '../../history/upgrade.js';
+import { upgradeDrill } from './upgrade-drill.js';
 
 // These functions get YAML that no schema has checked yet. What they do not recognize stays, for the schema to refuse.
 
 /** Gives a stored scenario today's spellings, and leaves one of today as it is. */
 export function upgradeScenario(stored: unknown): unknown {
-  return updateKeys(stored, {
+  return updateKeys(upgradeDrill(stored), {
     stack: upgradeStack,
     steps: upgradeSteps,
     change: (change) => updateKeys(change, { before: upgradeStack, after: upgradeStack }),
-    expect: (expect) => updateKeys(expect, { drill: (drill) => omitKey(drill, 'repeatsIfBusy') }),
   });
 }
 
@@ -100,8 +100,4 @@ function updateKeys(stored: unknown, updates: Record<string, (value: unknown) =>
 
 function updateItems(stored: unknown, update: (item: unknown) => unknown): unknown {
   return Array.isArray(stored) ? stored.map(update) : stored;
-}
-
-function omitKey(stored: unknown, key: string): unknown {
-  return isMapping(stored) ? Object.fromEntries(Object.entries(stored).filter(([name]) => name !== key)) : stored;
 }

@@ -76,7 +76,7 @@ function judgeRecovery(client: ClientOutcome, expected: Expected, analysis: Anal
     const miss = { text: `${loss}${describeClient(client)}${quote}`, isProof: true };
     return { name, expected: 'keeps running', measured: describeClient(client), miss };
   }
-  const mayHang = analysis.scenario.expect.drill?.hungSessions === 'any' && !staysDown(client);
+  const mayHang = analysis.scenario.expect.hungSessions === 'any' && !staysDown(client);
   const { recovers = mayHang && !service?.recovery?.refusal ? 'any' : true } = expected;
   if (recovers === 'any') return null;
   const hasRecovered = state === 'recovered';

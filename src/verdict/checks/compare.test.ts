@@ -45,7 +45,7 @@ describe('an outage of 34.3 s, with a floor of 38.5 s and a worst case of 38.8 s
   });
 
   it('counts at its worst in a drill as well', () => {
-    const drill = scenario({}, { writeOutage: '<= 36s', drill: { isRto: true } });
+    const drill = scenario({}, { writeOutage: '<= 36s', worstCase: true });
     expect(checkOf('write-outage', drill, timeOutage()).verdict).toBe('fail');
   });
 
@@ -174,7 +174,7 @@ describe('every sender', () => {
     });
     const { checks } = judge(askWorstCase(25_000), withPools(half));
     expect(checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name)).toEqual(['hung-sessions']);
-    const drill = scenario({}, { writeOutage: '<= 25s', drill: { isRto: true, hungSessions: '<= 25s' } });
+    const drill = scenario({}, { writeOutage: '<= 25s', worstCase: true, hungSessions: '<= 25s' });
     expect(judge(drill, withPools(half)).checks.find(({ name }) => name === 'hung-sessions')?.verdict).toBe('fail');
   });
 

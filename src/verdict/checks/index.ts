@@ -10,10 +10,7 @@ import { clusterForms } from './kinds/cluster-forms.js';
 import { configuration } from './kinds/configuration.js';
 import { hungSessions } from './kinds/hung-sessions.js';
 import { neverAnswered } from './kinds/never-answered.js';
-import { oldLeader } from './kinds/old-leader.js';
 import { readersLeave } from './kinds/readers-leave.js';
-import { takeover } from './kinds/takeover.js';
-import { writesReturn } from './kinds/writes-return.js';
 import { convergence } from './kinds/convergence.js';
 import { duplicatedWrites } from './kinds/duplicated-writes.js';
 import { failedWrites } from './kinds/failed-writes.js';
@@ -52,7 +49,6 @@ import type { Subject } from '../model/limit.js';
 export const CHECKS = [
   assertions,
   writeOutage,
-  writesReturn,
   hungSessions,
   neverAnswered,
   failedWrites,
@@ -66,10 +62,8 @@ export const CHECKS = [
   misroutes,
   readOnly,
   leader,
-  takeover,
   timeline,
   rejoin,
-  oldLeader,
   watchdogResets,
   configuration,
   clusterForms,
@@ -99,7 +93,7 @@ export type CheckName = (typeof CHECKS)[number]['name'];
 
 type KeysOf<Definition> = Definition extends CheckDefinition<string, infer Key> ? Key : never;
 /** These keys of `expect` are settings for several checks, and no limits. */
-type Settings = 'drill' | 'knownHazards';
+type Settings = 'knownHazards' | 'beforeHeal' | 'worstCase' | 'excusedBugs';
 type Unclaimed = Exclude<Subject, KeysOf<(typeof CHECKS)[number]> | Settings>;
 
 /** The compiler names here each key of `expect` that is in no check's `limits`. */

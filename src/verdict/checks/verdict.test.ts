@@ -327,10 +327,10 @@ it.each([
 
 it.each([
   ['a scenario', {}, ['assertions']],
-  ['a drill', { drill: {} }, ['assertions', 'lost-writes']],
-])('keeps some failures of %s that an error ended, but never that of the clean-up', (_what, expectation, names) => {
+  ['a drill', { isDrill: true }, ['assertions', 'lost-writes']],
+])('keeps some failures of %s that an error ended, but never that of the clean-up', (_what, kind, names) => {
   const checks = ['assertions', 'lost-writes', 'nothing-left-behind'].map((name) => check(name, 'fail'));
-  const analysis = { facts: { aborted: { reason: 'error' } }, scenario: { expect: expectation } };
+  const analysis = { facts: { aborted: { reason: 'error' } }, scenario: kind };
   expect(listStandingFailures(analysis, checks).map(({ name }) => name)).toEqual(names);
 });
 

@@ -27,7 +27,7 @@ export function listStandingFailures({ facts: { aborted }, scenario }: Analysis,
   if (!aborted) return [];
   const failed = checks.filter(({ name, verdict }) => verdict === 'fail' && name !== 'nothing-left-behind');
   if (aborted.noCluster) return [...failed, ...checks.filter(dependsOnFiles)];
-  if (scenario.expect.drill || aborted.reason === 'inconclusive') return failed;
+  if (scenario.isDrill || aborted.reason === 'inconclusive') return failed;
   return failed.filter((check) => check.name === 'assertions' || (aborted.reason === 'error' && isSeenHarm(check)));
 }
 

@@ -69,8 +69,8 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
 
 /** No fix of a rule brings back a member of the user's own cluster that a drill has left out. */
 function isLeftToAudit({ name }: Check, { scenario }: Analysis): boolean {
-  const isRepair = scenario.stack.project !== undefined && (name === 'old-leader' || name === 'rejoin');
-  return scenario.expect.drill !== undefined && !isRepair;
+  const isRepair = scenario.stack.project !== undefined && name === 'rejoin';
+  return scenario.isDrill === true && !isRepair;
 }
 
 /**

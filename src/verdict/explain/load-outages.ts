@@ -1,25 +1,19 @@
 import type { Interval } from '../../core/interval.js';
-import type { OutageSummary } from '../measure/outage/record.js';
 import { findWorstCase, type WorstCase } from '../measure/outage/summaries.js';
-import { findLoadRoute } from './outage-end.js';
+import { listRecords } from './outage-end.js';
 import type { RunResult } from './run-result.js';
 
 type Measured = Pick<RunResult, 'outages' | 'route' | 'routes'>;
 
 /** The load's longest write outage at the worst timing; undefined if the run has measured just that. */
 export function findLoadWorstCase(result: Measured): WorstCase | undefined {
-  return findWorstCase(listRecords(result)[0]);
+  return findWorstCase(listRecords(result, 'route')[0]);
 }
 
 /** The single write outages of the load: the main one, and then the others that have a record, in order of time. */
 export function listWriteOutages(result: Measured & Pick<RunResult, 'timings'>): Interval[] {
   const { writeOutage: main } = result.timings;
-  const parts = listRecords(result).flatMap(({ fromMs, toMs, parts: own }) => own ?? { fromMs, toMs });
+  const parts = listRecords(result, 'route').flatMap(({ fromMs, toMs, parts: own }) => own ?? { fromMs, toMs });
   const others = parts.filter(({ fromMs }) => fromMs !== main?.fromMs).sort((a, b) => a.fromMs - b.fromMs);
   return main ? [main, ...others] : others;
-}
-
-function listRecords(result: Measured): OutageSummary[] {
-  const name = findLoadRoute(result);
-  return result.outages.filter(({ kind, sender }) => kind === 'route' && sender === (name ?? sender));
 }

@@ -2,6 +2,7 @@ import { routerModelOf } from '../../cluster/components/router-models.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
 import type { FileRemark } from '../../scenario/file/files-say.js';
 import type { Analysis } from '../measure/analysis.js';
+import { isUpperLimit } from '../../core/comparison.js';
 
 /** Something that can go wrong in this failure, and that the run has not met. A pass says nothing about it. */
 export interface NotTested {
@@ -44,8 +45,8 @@ function describeAddress({ facts, limits, leadership }: Analysis): string | unde
 }
 
 /** A loss has no worst case. A leader that is cut off takes writes for up to loop_wait longer, by the moment of the cut. */
-function describeMomentOfLoss({ facts, scenario, ledger }: Analysis): string | undefined {
-  const rpoMs = scenario.userOptions?.rpoMs ?? scenario.expect.drill?.rpo?.ms ?? 0;
+function describeMomentOfLoss({ facts, limits, ledger }: Analysis): string | undefined {
+  const rpoMs = findRpoMs(limits);
   const lastMs = ledger.lost.reduce((latest, { t }) => Math.max(latest, t), 0);
   const wentOnMs = lastMs - (facts.firstFaultMs ?? Infinity);
   if (!facts.config || wentOnMs < WENT_ON_MS || wentOnMs + facts.config.patroni.loopWaitMs <= rpoMs || rpoMs === 0)
@@ -53,11 +54,15 @@ function describeMomentOfLoss({ facts, scenario, ledger }: Analysis): string | u
   return "The loss at another moment of the leader's HA loop. It can be up to loop_wait longer than this run measured.";
 }
 
+function findRpoMs({ lostWrites }: Analysis['limits']): number {
+  return isUpperLimit(lostWrites?.bound) && !lostWrites.bound.isCount ? lostWrites.bound.value : 0;
+}
+
 /** A leader that acknowledges writes this long after the fault has outlived it. */
 const WENT_ON_MS = 1000;
 
-function describeLaggingReplica({ facts, scenario, leadership }: Analysis): string | undefined {
-  const rpoMs = scenario.userOptions?.rpoMs ?? scenario.expect.drill?.rpo?.ms ?? 0;
+function describeLaggingReplica({ facts, limits, leadership }: Analysis): string | undefined {
+  const rpoMs = findRpoMs(limits);
   if (rpoMs === 0 || facts.config?.patroni.synchronousMode !== false || !leadership.change) return undefined;
   return LAGGING_REPLICA;
 }

@@ -26,8 +26,17 @@ export function findClientEnd({ outages }: Pick<RunResult, 'outages'>, name: str
     ?.end;
 }
 
-function listEnds(result: Measured, of: OutageSummary['kind'], name = findLoadRoute(result)): EndKind[] {
-  return result.outages.flatMap(({ kind, sender, end }) => (kind === of && sender === (name ?? sender) && end) || []);
+function listEnds(result: Measured, of: OutageSummary['kind'], name?: string): EndKind[] {
+  return listRecords(result, of, name).flatMap(({ end }) => end ?? []);
+}
+
+/** The records of one kind on a route, by default that of the load. */
+export function listRecords(
+  result: Omit<Measured, 'timings'>,
+  of: OutageSummary['kind'],
+  name = findLoadRoute(result),
+): OutageSummary[] {
+  return result.outages.filter(({ kind, sender }) => kind === of && sender === (name ?? sender));
 }
 
 /** The name of the load's route. */

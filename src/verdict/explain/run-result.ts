@@ -184,7 +184,7 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   };
   misroutes: { writeSessionsOnReplica: number; readSessionsOnPrimary: number };
   rejoin: Rejoin;
-  /** Only with `expect.drill`. */
+  /** Only for a drill. */
   drill?: DrillSummary;
   checks: Check[];
   /** The events behind the counts above. Absent in older runs. */

@@ -71,3 +71,23 @@ it.each([
   const { outages } = upgradeResult({ ...first, timings: { ...first.timings, ...timings } });
   expect(outages.filter(({ end }) => end).map(({ kind, end }) => [kind, end])).toEqual(expected);
 });
+
+it("gives a drill's own checks and figures to the ordinary checks and records", () => {
+  const verdicts = {
+    'write-outage': 'pass',
+    'writes-return': 'fail',
+    leader: 'pass',
+    takeover: 'inconclusive',
+    'old-leader': 'fail',
+  };
+  const checks = Object.entries(verdicts).map(([name, verdict]) => ({ name, verdict }));
+  const drill = { excused: ['old-leader'], lastsUntilHeal: true, downtime: { ms: 9000, outages: 2 } };
+  const result = upgradeResult({ ...first, checks, drill });
+  expect(result.checks).toEqual([
+    { name: 'write-outage', verdict: 'fail' },
+    { name: 'leader', verdict: 'inconclusive' },
+    { name: 'rejoin', verdict: 'fail' },
+  ]);
+  expect(result.drill).toEqual({ excused: ['rejoin'] });
+  expect(result.outages).toMatchObject([{ kind: 'route', measuredMs: 9000, end: 'endless' }]);
+});

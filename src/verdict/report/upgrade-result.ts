@@ -10,6 +10,7 @@ import { findLoadRoute } from '../explain/outage-end.js';
 import { recordWait, summarizeOutage, type EndKind, type OutageSummary } from '../measure/outage/record.js';
 import { isExplainedByMachine } from '../checks/turning-doubts.js';
 import type { Check } from '../checks/result.js';
+import { upgradeDrillResult } from './upgrade-drill.js';
 
 type Lacking<T, Keys extends keyof T> = Omit<T, Keys> & Partial<Pick<T, Keys>>;
 
@@ -38,7 +39,7 @@ type StoredTimings = Lacking<Timings, 'writeOutages'> & {
  */
 export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult {
   const faults = stored.faults.map((fault) => ({ ...fault, target: upgradeTarget(fault.target) }));
-  return moveOutageOfTest({
+  const result = moveOutageOfTest({
     act: null,
     tags: [],
     hazard: null,
@@ -53,6 +54,7 @@ export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult
     failovers: stored.failovers ?? listMainFailover(stored),
     ...(decisions && { decisions: upgradeDecisions(decisions) }),
   });
+  return upgradeDrillResult(result);
 }
 
 function upgradeTimings(stored: StoredTimings): Timings {

@@ -16,7 +16,7 @@ export const clusterForms = defineCheck({
   machineCanExplain: false,
   judge: (analysis) => {
     const { scenario, facts } = analysis;
-    if (!scenario.expect.drill && !facts.aborted?.noCluster) return null;
+    if (!scenario.isDrill && !facts.aborted?.noCluster) return null;
     const { primaries, problems } = facts.aborted?.noCluster ?? {};
     if (!primaries || !problems)
       return facts.start ? pass(EXPECTED, 'they did') : inconclusive(EXPECTED, '–', 'no cluster was seen');

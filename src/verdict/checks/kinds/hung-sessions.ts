@@ -23,12 +23,13 @@ export const hungSessions = defineCheck({
   label: 'hung sessions',
   failureSummary: 'open sessions hung',
   harm: 'hang',
+  limits: { hungSessions: { origin: 'prediction', demand: 'kept' } },
   rank: 220,
   tags: ['objective'],
   machineCanExplain: true,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {
-    const limit = analysis.scenario.expect.drill?.hungSessions;
+    const limit = analysis.scenario.expect.hungSessions;
     if (limit === undefined) return pickGravest(judgePools(analysis)) ?? null;
     const hang = longestHangOf(analysis);
     if (limit === 'any') return hang ? pass(limit, formatDuration(hang.ms)) : null;
@@ -39,16 +40,16 @@ export const hungSessions = defineCheck({
 
 /**
  * A user's limit on an outage holds for each session of their pool, on every route. That of a built-in scenario is
- * about the cluster. With `ofDrill`, only writers that kept failing count, since a drill has measured its hangs already.
+ * about the cluster. With `ofHangs`, only writers that kept failing count, since hangs are judged beside them.
  */
-function judgePools(analysis: Analysis, ofDrill?: Comparison): Finding[] {
+function judgePools(analysis: Analysis, ofHangs?: Comparison): Finding[] {
   return POOLS.flatMap(({ port, pool, subject }) => {
     const { bound, origin } = analysis.limits[subject] ?? {};
-    const limit = ofDrill ? port === 'write' && ofDrill : origin === 'user' && bound;
+    const limit = ofHangs ? port === 'write' && ofHangs : origin === 'user' && bound;
     if (!isUpperLimit(limit)) return [];
     return analysis.routeOutages.flatMap((route) => {
       const partial = findPartialOutage(pool, route, analysis);
-      if (!partial || (ofDrill && partial.isHang)) return [];
+      if (!partial || (ofHangs && partial.isHang)) return [];
       const text = route.isOfLoad ? partial.text : `on the route ${route.name}, ${partial.text}`;
       const reason = `${text}, but ${limit.describeSource()} a ${port} outage ${limit.toString()}`;
       return applyWorstCase([partial.record], analysis).map((record): Finding => {

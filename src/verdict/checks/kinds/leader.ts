@@ -3,12 +3,14 @@ import { lastLeader } from '../../measure/failover/failovers.js';
 import { describeHoldups } from '../../measure/failover/holdups.js';
 import { sawLeaderKey } from '../../measure/failover/leader.js';
 import { waitedInVain } from '../../measure/events/waits.js';
-import { defineCheck, fail, inconclusive, pass } from '../check.js';
+import { defineCheck, fail, inconclusive, pass, type Finding } from '../check.js';
 import { findUnpromoted } from '../../measure/failover/promotion.js';
-import { describeUnpromoted } from '../../measure/failover/succession.js';
+import { describeUnpromoted, listTakeovers } from '../../measure/failover/succession.js';
 import { isCutShort } from '../../measure/outage/downtime.js';
 import { isForced } from '../../measure/failover/forced.js';
 import { allowOtherLeader } from '../limits/limit.js';
+import { findFaultTime } from '../../measure/events/heals.js';
+import { delayOfAbsence } from '../../measure/harness/delay.js';
 
 /** Whether another node leads at the end, or the same one, as the scenario expects. */
 export const leader = defineCheck({
@@ -33,15 +35,20 @@ export const leader = defineCheck({
   quotes: ({ failedTo }) => failedTo === 'lead',
   askedBy: ['leader', 'winner'],
   abortCanExplain: (analysis) =>
-    isCutShort(analysis) && (analysis.scenario.expect.leader !== 'stays' || !analysis.leadership.change),
+    isCutShort(analysis) &&
+    analysis.scenario.expect.leader !== 'fails-over' &&
+    (analysis.scenario.expect.leader !== 'stays' || !analysis.leadership.change),
   judge: (analysis) => {
     const { scenario, leadership } = analysis;
     const { before, change, taken } = leadership;
     const after = findUnpromoted(analysis.facts).length > 0 ? null : leadership.after;
     const { leader: expectation, winner } = scenario.expect;
-    const whether = { changes: 'another node is the leader', stays: 'the same node is the leader', any: 'any' }[
-      expectation
-    ];
+    const whether = {
+      changes: 'another node is the leader',
+      'fails-over': 'another node takes over while the fault lasts',
+      stays: 'the same node is the leader',
+      any: 'any',
+    }[expectation];
     const expected =
       winner === undefined ? whether : expectation === 'any' ? `${winner} is the leader` : `${whether}: ${winner}`;
     const measured = `${before ?? 'unknown'} → ${after ?? 'none'}`;
@@ -51,11 +58,12 @@ export const leader = defineCheck({
     // Every promotion begins a timeline, so one that stayed shows as much as the key.
     const isOpen =
       after === null || (after === before && !change && leadership.timelineBefore !== leadership.timelineAfter);
-    if (isOpen && !sawLeaderKey(analysis) && (expectation !== 'any' || winner !== undefined))
+    if (isOpen && !sawLeaderKey(analysis) && (['changes', 'stays'].includes(expectation) || winner !== undefined))
       return inconclusive(expected, `${before} → unknown`, 'the leader key was not seen all the time');
     if (winner !== undefined && after !== winner)
       return fail(expected, measured, `${describeLeader(analysis)} The scenario expects ${winner}.`, evidence);
     if (expectation === 'any') return pass(expected, measured, evidence);
+    if (expectation === 'fails-over') return judgeFailover(analysis, expected);
     const stayed = after === before && change === null;
     if (expectation === 'stays' ? stayed : after !== null && after !== before)
       return pass(expected, measured, evidence);
@@ -63,6 +71,23 @@ export const leader = defineCheck({
     return { ...fail(expected, measured, describeLeader(analysis), evidence), isCertain };
   },
 });
+
+function judgeFailover(analysis: Analysis, expected: string): Finding {
+  const { leadership, routeOutages } = analysis;
+  const healMs = findFaultTime(analysis)?.toMs ?? Infinity;
+  const first = listTakeovers(analysis).find(
+    ({ leadership: { after }, milestones: { T4, T5, T6, T7, T8 } }) =>
+      after !== null && after !== leadership.before && [T4, T5, T6, T7, T8].some((one) => one && one.atMs <= healMs),
+  );
+  if (first) return pass(expected, `${leadership.before} → ${first.leadership.after}`);
+  const none = 'No other node took over while the fault lasted';
+  const down = routeOutages[0].records.find(({ end }) => end?.kind === 'endless' || end?.kind === 'never');
+  if (!down) return inconclusive(expected, 'none did', `${none}, so the run has not tested a failover.`);
+  return {
+    ...fail(expected, 'none did', `${none}, and writes were down.`, down.evidence),
+    delay: delayOfAbsence([down]),
+  };
+}
 
 /** The final read shows which node leads at the end. Only the key shows that no other one led meanwhile. */
 function isConfirmedByRead({ scenario, ledger: { truth } }: Analysis): boolean {

@@ -80,14 +80,16 @@ describe('the bound of asynchronous replication', () => {
   });
 
   it.each([
-    ['a drill', { drill: {} }, '++-', 1, 'fail'],
-    ['a drill that lost nothing', { drill: {} }, '++', 1, 'pass'],
-    ['a drill with one primary', { drill: {} }, '++-', 0, 'pass'],
+    ['a drill', { isDrill: true }, '++-', 1, 'fail'],
+    ['a drill that lost nothing', { isDrill: true }, '++', 1, 'pass'],
+    ['a drill with one primary', { isDrill: true }, '++-', 0, 'pass'],
     ['a scenario', {}, '++-', 1, 'pass'],
   ])('does not cover what a route sent to a second primary, in %s', (_what, more, term, count, verdict) => {
-    const whole = analyseFor({ ...BOUNDED, ...more }, lead([term]));
+    const whole = analyseFor(BOUNDED, lead([term]));
     const splitBrain = { ...whole.splitBrain, routedStale: Array.from({ length: count }) };
-    expect(lostWrites.judge(replaceParts(whole, { splitBrain })).verdict).toBe(verdict);
+    expect(
+      lostWrites.judge(replaceParts(whole, { splitBrain, scenario: { ...whole.scenario, ...more } })).verdict,
+    ).toBe(verdict);
   });
 
   it('does not cover the loss of all data', () => {

@@ -50,7 +50,7 @@ export const lostWrites = defineCheck({
     const expected = expectation === 'bounded' ? 'within the bound of asynchronous replication' : String(expectation);
     if (!ledger.truth && !ledger.isWiped) return inconclusive(expected, '–', leaderUnread(analysis));
     // No setting bounds what applications lose at a second primary.
-    if (analysis.scenario.expect.drill && ledger.lost.length > 0 && analysis.splitBrain.routedStale.length > 0)
+    if (analysis.scenario.isDrill && ledger.lost.length > 0 && analysis.splitBrain.routedStale.length > 0)
       return fail(
         'none at a second primary',
         String(ledger.lost.length),
@@ -99,7 +99,8 @@ export function describeAllowedLoss(analysis: Analysis): string {
   const { ledger, clients, scenario, facts, injections } = analysis;
   if (ledger.lost.length === 0 && !clients.some(({ lost }) => lost)) return describeLuckyRpo(analysis);
   const expectation = expectedOf(analysis);
-  if (expectation instanceof Comparison && expectation.option !== undefined) return 'The loss is within your RPO.';
+  if (expectation instanceof Comparison && (expectation.option !== undefined || !expectation.isCount))
+    return 'The loss is within your RPO.';
   if (expectation instanceof Comparison && !expectation.holds(ledger.lost.length))
     return 'The loss is a known hazard, which fails the run without knownHazards: pass.';
   const why =

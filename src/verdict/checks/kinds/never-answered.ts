@@ -20,7 +20,7 @@ export const neverAnswered = defineCheck({
   needs: { acknowledgedWrites: true },
   abortCanExplain: isCutShort,
   judge: (analysis) => {
-    const expectation = analysis.scenario.expect.drill?.hungSessions ?? analysis.limits.writeOutage?.isOption;
+    const expectation = analysis.scenario.expect.hungSessions ?? analysis.limits.writeOutage?.isOption;
     if (expectation === undefined) return null;
     const { text = '', evidence = [], tried = 0 } = analysis.unanswered ?? {};
     const { count } = neverAnsweredOf(analysis);

@@ -39,7 +39,7 @@ describe('reads that are down for 3 s, measured every 20 ms', () => {
 
 describe('reads that never come back', () => {
   const hit = (...nodes: string[]) => ({ injections: nodes.map((node) => ({ node, healing: null })) });
-  const drill = { drill: {} };
+  const drill = { isDrill: true };
 
   it.each([
     ['just after the only replicas did', drill, {}, failReads(), 'inconclusive'],
@@ -50,10 +50,10 @@ describe('reads that never come back', () => {
     ['although one replica was spared', drill, hit('patroni2'), failReads(), 'fail'],
     ['in a scenario', {}, {}, failReads(), 'fail'],
     ['before a wait is cut short', {}, {}, wait(failReads(), 'writes', { isCutShort: true }), 'inconclusive'],
-  ])('%s', (_what, expectation, more, run, verdict) => {
+  ])('%s', (_what, kind, more, run, verdict) => {
     const rejoin = { healedMs: 40_000, ms: 10_000 };
     const parts = { ...hit('patroni2', 'patroni3'), leadership: { after: 'patroni1' }, rejoin, ...more };
-    expect(readOutage.judge(replaceParts(analyseFor(expectation, run), parts)).verdict).toBe(verdict);
+    expect(readOutage.judge(replaceParts(analyse(scenario(kind), run.events()), parts)).verdict).toBe(verdict);
   });
 
   it('are undecided in an aborted run, and if a stall took half of that time', () => {
@@ -71,7 +71,7 @@ it.each([
   ['are still down at an abort', abortAt(failReads(), 59_000), 'read-outage'],
 ])('a drill fails if reads are down while writes work, and %s', (_what, run, harm) => {
   run.fault({ fault: 'kill', target: 'any-replica', node: 'patroni2' }, { effective: 10_000, healing: 40_000 });
-  const analysis = analyseFor({ drill: { writesReturn: true } }, run);
+  const analysis = analyseFor({ beforeHeal: 'recovered' }, run);
   expect(runCheck(readOutage, analysis)).toMatchObject({
     verdict: 'fail',
     harms: [harm],

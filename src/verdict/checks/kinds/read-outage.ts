@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../core/units.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { isCutShort } from '../../measure/outage/downtime.js';
-import { findLastingReadOutage, READS_FOLLOW_MS } from '../../measure/drill/until-heal.js';
+import { findLastingReadOutage, READS_FOLLOW_MS } from '../../measure/reads/lasting-outage.js';
 import { hits } from '../../measure/events/injections.js';
 import { explainStall } from '../../measure/harness/machine.js';
 import { durationOf } from '../../../core/interval.js';
@@ -60,7 +60,8 @@ export function judgeReads(facts: Facts, analysis: Analysis): Finding | null {
   const lengthMs = main ? durationOf(main) : 0;
   const text = main ? formatDuration(lengthMs) : 'none';
   const evidence = main ? [main.last.id, ...(main.first ? [main.first.id] : [])] : [];
-  const lasting = isOfLoad ? findLastingReadOutage(analysis) : null;
+  const { beforeHeal = 'any' } = scenario.expect;
+  const lasting = isOfLoad && beforeHeal !== 'any' ? findLastingReadOutage(analysis) : null;
   if (lasting && (!outage.neverEnded || isCutShort(analysis) || endedTooSoon(analysis))) {
     const length = formatDuration(durationOf(lasting));
     const seen = `reads were down for as long as the fault lasted (${length}), although writes worked`;
@@ -117,6 +118,6 @@ function endedTooSoon(analysis: Analysis): boolean {
     facts,
     rejoin: { healedMs, ms },
   } = analysis;
-  if (!scenario.expect.drill || healedMs === null || ms === null || !wasEveryReplicaHit(analysis)) return false;
+  if (!scenario.isDrill || healedMs === null || ms === null || !wasEveryReplicaHit(analysis)) return false;
   return facts.load.toMs - (healedMs + ms) < READS_FOLLOW_MS && !facts.waits.some(({ what }) => what === 'reads');
 }

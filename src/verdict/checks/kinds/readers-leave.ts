@@ -1,6 +1,6 @@
 import { formatDuration, formatBytes } from '../../../core/units.js';
 import type { Analysis } from '../../measure/analysis.js';
-import { BEFORE_HEAL_MS, faultTimeOf } from '../../measure/drill/until-heal.js';
+import { BEFORE_HEAL_MS, findFaultTime } from '../../measure/events/heals.js';
 import { lsnBytes } from '../../../core/lsn.js';
 import { readCountsOf } from '../../measure/reads/reads.js';
 import { durationOf, type Interval } from '../../../core/interval.js';
@@ -13,12 +13,14 @@ export const readersLeave = defineCheck({
   name: 'readers-leave',
   label: 'readers leave',
   failureSummary: 'readers stayed on a replica that replayed nothing',
+  limits: { readersLeave: { origin: 'prediction', demand: 'kept' } },
   rank: 330,
   machineCanExplain: false,
   judge: (analysis) => {
-    const { readersLeave: isAsked, lagLimitBytes } = analysis.scenario.expect.drill ?? {};
-    if (!isAsked) return null;
-    const [fault, { maxStalenessMs }] = [faultTimeOf(analysis), readCountsOf(analysis.facts)];
+    const { readersLeave: asked } = analysis.scenario.expect;
+    if (!asked) return null;
+    const { lagLimitBytes } = asked;
+    const [fault, { maxStalenessMs }] = [findFaultTime(analysis), readCountsOf(analysis.facts)];
     if (!fault || maxStalenessMs === null)
       return inconclusive(EXPECTED, '–', 'it is unknown how old the rows were that readers got');
     const length = formatDuration(maxStalenessMs);
@@ -27,7 +29,7 @@ export const readersLeave = defineCheck({
     // A busy machine answers too few of the queries that make the WAL.
     const walBytes = walDuring(analysis, fault);
     if (lagLimitBytes !== undefined && walBytes <= lagLimitBytes)
-      return inconclusive(EXPECTED, measured, `the drill wrote only ${formatBytes(walBytes)} of WAL, within the limit`);
+      return inconclusive(EXPECTED, measured, `the run wrote only ${formatBytes(walBytes)} of WAL, within the limit`);
     return fail(EXPECTED, measured, `Readers got ever older rows for as long as the fault lasted (${length}).`, []);
   },
 });

@@ -32,13 +32,14 @@ export const rejoin = defineCheck({
     !lacksOnlyLog(analysis) &&
     !wasCopiedUnasked(analysis),
   waitsFor: ['recovered'],
-  needs: { sight: ['logs'] },
+  needs: { sight: ['logs'], matters: (_blind, { scenario }) => scenario.expect.rejoin !== 'eventually' },
   quotes: ({ node, failedTo }, analysis) => failedTo === 'stream' && node === analysis.rejoin.node,
   abortCanExplain: (analysis) => isCutShort(analysis) && !isStuckUnderAnyLoad(analysis),
   judge: (analysis) => {
     const expectation = analysis.scenario.expect.rejoin;
     if (!expectation || expectation === 'any') return null;
     if (expectation === 'never') return judgeNever(analysis);
+    if (expectation === 'eventually') return judgeReturn(analysis);
     const first = judgeOne(analysis, analysis.rejoin, expectation);
     const all = [first, ...analysis.rejoin.later.map((one) => judgeOne(analysis, one, expectation))];
     // With several rounds, each one counts.
@@ -67,6 +68,14 @@ function lacksOnlyLog({ rejoin: first, scenario }: Analysis): boolean {
 }
 
 type ExpectedRejoin = Exclude<Analysis['scenario']['expect']['rejoin'], string | undefined>;
+
+function judgeReturn({ rejoin: { node, ms, means, obstacle, evidence }, leadership }: Analysis): Finding {
+  const expected = 'the old leader follows the new one';
+  if (node === null || node === leadership.after) return pass(expected, 'it was not replaced');
+  if (ms !== null) return pass(expected, `${node} after ${formatDuration(ms)}`, evidence);
+  if (means === 'unknown') return unseen(expected, node);
+  return fail(expected, 'not back', `The old leader ${node} did not come back${describeObstacle(obstacle)}.`, evidence);
+}
 
 function judgeNever({ facts, rejoin: recovery, leadership }: Analysis): Finding {
   const expected = 'never';

@@ -23,6 +23,7 @@ import { allowFailover, isDemand } from '../limits/limit.js';
 import { predictOutage } from '../limits/predictions.js';
 import { durationOf, overlapMs } from '../../../core/interval.js';
 import { formatList } from '../../../core/words.js';
+import { findEndlessOutage } from '../../measure/outage/endless.js';
 
 /** How long no write of the load was acknowledged: T1 → T8. */
 export const writeOutage = defineCheck({
@@ -53,8 +54,9 @@ export const writeOutage = defineCheck({
     matters: (_blind, { scenario: { expect } }) =>
       expect.writeOutage === 'predicted' || expect.writeOutage === 'promised',
   },
+  quotes: ({ failedTo }, { scenario }) => failedTo === 'lead' && scenario.expect.beforeHeal !== undefined,
   hazard: (analysis) => (analysis.outage.neverEnded ? undefined : findBreach(analysis)?.hazard),
-  askedBy: ['writeOutage'],
+  askedBy: ['writeOutage', 'beforeHeal'],
   judge: (analysis) => ({
     ...judgeOutage(analysis),
     expected: describeExpected(analysis),
@@ -74,6 +76,8 @@ function judgeOutage(analysis: Analysis): Finding {
     return { ...finding, reason: [finding.reason, explainAbsence(analysis)].filter(Boolean).join(': ') };
   }
   if (isUpperLimit(expectation)) return judgeRouteWrites(load, expectation, analysis);
+  if (scenario.expect.beforeHeal !== undefined && findEndlessOutage(analysis))
+    return judgeRouteWrites(load, limitTo(Infinity), analysis);
   if (open || isCutShort(analysis)) return judgeCutShort(analysis);
   if (expectation === 'none') return judgeRouteWrites(load, expectation, analysis);
   const finding = judgeShape(analysis, expectation);
@@ -222,6 +226,8 @@ export function findLowerBoundMs({ scenario, limits, predictions }: Analysis): n
 
 function describeExpected({ scenario, predictions, outage: { neverEnded } }: Analysis): string {
   const { writeOutage: expectation } = scenario.expect;
+  const { beforeHeal = 'any' } = scenario.expect;
+  if (expectation === 'any' && beforeHeal !== 'any') return 'any, but writes must come back before the heal';
   if (expectation === 'any' && neverEnded) return 'any, but writes must come back';
   if (expectation === 'none') return NO_FAILED_WRITE;
   if (expectation === 'promised') return 'what the configuration promises';

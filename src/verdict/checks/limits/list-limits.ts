@@ -5,7 +5,7 @@ import type { Adaptation, Scenario } from '../../../scenario/file/schema.js';
 import type { Facts } from '../../measure/events/facts.js';
 import { LIMIT_RULES } from '../index.js';
 import { isDemand, type Bounds, type LimitRule, type Replacement } from './limit.js';
-import { limitLoss, listOptionLimits } from './objectives.js';
+import { listOptionLimits } from './objectives.js';
 import { listAllDepartures } from './predictions.js';
 import type { Expect, Limit, Origin, Subject } from '../../model/limit.js';
 
@@ -37,10 +37,8 @@ export function listWritten(scenario: Scenario): LimitList {
   if (isBuiltIn) origin = 'prediction';
   else if (hasBuiltInLimit || isAskedByLimit(scenario)) origin = 'demonstration';
   const limits = SUBJECTS.map((subject): Limit => {
-    if (subject === 'lostWrites' && expect.drill?.rpo)
-      return { subject, bound: limitLoss(expect.drill.rpo.ms), origin };
     const limit = { subject, bound: expect[subject], origin };
-    return subject === 'writeOutage' && expect.drill?.isRto ? { ...limit, isWorstCase: true } : limit;
+    return subject === 'writeOutage' && expect.worstCase ? { ...limit, isWorstCase: true } : limit;
   });
   return { limits, adapted: [], hasOtherCourse: false };
 }
@@ -55,8 +53,8 @@ function addClientLimits({ limits }: LimitList, { clientLimits }: Scenario): voi
 }
 
 /** Whether the user gave a limit to a built-in scenario. A drill has its limits in `expect` already. */
-function isAskedByLimit({ isWorstCase, expect }: Scenario): boolean {
-  return isWorstCase === true && expect.drill === undefined;
+function isAskedByLimit({ isWorstCase, isDrill }: Scenario): boolean {
+  return isWorstCase === true && !isDrill;
 }
 
 /** A later replacement overrules an earlier one. */

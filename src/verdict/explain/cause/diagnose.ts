@@ -57,7 +57,6 @@ export const DIAGNOSES: Readonly<Partial<Record<CheckName, Diagnose>>> = {
   answers: diagnoseRefusal,
   steps: diagnoseRefusal,
   rejoin: diagnoseAbsence,
-  'old-leader': diagnoseAbsence,
   convergence: diagnoseAbsence,
   'hung-sessions': diagnoseHang,
 };
@@ -81,7 +80,7 @@ function chooseDiagnosis(name: string): Diagnose | undefined {
 function diagnoseOutage(analysis: Analysis, check: Check, failed: readonly string[]): Diagnosis {
   const { facts, scenario, leadership, nodeErrors } = analysis;
   const { worst, all, neverEnded } = analysis.outage;
-  const wanted = scenario.expect.leader;
+  const wanted = scenario.expect.leader === 'fails-over' ? 'changes' : scenario.expect.leader;
   const isLengthMissed = failed.some((name) => hasTag(name, 'write-outage'));
   const hasMoved = check.name === 'timeline' || (check.name === 'leader' && wanted === 'stays');
   const { change } = leadership;

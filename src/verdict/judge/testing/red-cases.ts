@@ -34,14 +34,13 @@ export interface RedCase {
  * By check: histories that it must fail, and histories that it must find inconclusive. The passing cases are whole
  * runs, in judge.test.ts.
  */
-export const RED_CASES: Record<string, RedCase[]> = {
+const ORDINARY: Record<string, RedCase[]> = {
   ...WRITE_OUTAGE,
   ...READS,
   ...WRITES,
   ...CLUSTER,
   ...MEASUREMENT,
   ...MACHINE,
-  ...DRILLS,
   assertions: [
     {
       what: 'a test that failed on a sound cluster',
@@ -64,3 +63,8 @@ export const RED_CASES: Record<string, RedCase[]> = {
   'watchdog-resets': WATCHDOG_RESETS,
   subscriber: SUBSCRIBER,
 };
+
+/** Those of all checks, with the cases for the limits that drills write. */
+export const RED_CASES: Record<string, RedCase[]> = Object.fromEntries(
+  Object.keys({ ...ORDINARY, ...DRILLS }).map((name) => [name, [...(ORDINARY[name] ?? []), ...(DRILLS[name] ?? [])]]),
+);

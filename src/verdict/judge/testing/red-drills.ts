@@ -4,10 +4,10 @@ import { seenOf } from './changes.js';
 import { history, type HistoryBuilder } from './history.js';
 import type { RedCase } from './red-cases.js';
 
-type Asked = NonNullable<ScenarioInput['expect']['drill']>;
+type Asked = Partial<ScenarioInput['expect']>;
 
-const asking = (drill: Asked, change: Partial<ScenarioInput> = {}): RedCase['scenario'] & {} =>
-  scenario(change, { leader: 'any', writeOutage: 'any', timeline: 'any', drill });
+const asking = (asked: Asked, change: Partial<ScenarioInput> = {}): RedCase['scenario'] & {} =>
+  scenario({ isDrill: true, ...change }, { leader: 'any', writeOutage: 'any', timeline: 'any', ...asked });
 const KILL = { fault: 'kill', target: 'leader', node: 'patroni1' };
 
 /** Leader kill whose heal begins at that time. */
@@ -24,12 +24,16 @@ function harmless(): HistoryBuilder {
   );
 }
 
+const stalled = (): HistoryBuilder =>
+  harmless()
+    .without(({ kind, t }) => kind === 'write' && t >= 12_000 && t < 15_500)
+    .fails({ from: 12_000, to: 15_500 });
 const behind = (): HistoryBuilder => harmless().reads({ from: 5000, to: 15_000, newestSentMs: 5000 });
 const hung = (tookMs: number): HistoryBuilder =>
   leaderKill().fails({ from: AT.killed + tookMs, to: AT.killed + tookMs + 1, tookMs, outcome: 'indeterminate' });
 const PATIENT = { load: { statementTimeout: '10min' } };
 
-/** By check, the histories for the checks of `expect.drill`. */
+/** By check, the histories for the limits that drills write. */
 export const DRILLS: Record<string, RedCase[]> = {
   'cluster-forms': [
     {
@@ -44,39 +48,51 @@ export const DRILLS: Record<string, RedCase[]> = {
       reason: /patroni1 and patroni3 were primaries at the same time/,
     },
   ],
-  takeover: [
+  leader: [
     {
       what: 'a promotion that came after the heal',
-      scenario: asking({ takeover: true, writesReturn: true }),
+      scenario: asking({ leader: 'fails-over', beforeHeal: 'recovered' }),
       history: () => healedAt(25_000),
       verdict: 'fail',
       reason: /No other node took over while the fault lasted, and writes were down/,
     },
     {
       what: 'a leader that stayed',
-      scenario: asking({ takeover: true, writesReturn: true }),
+      scenario: asking({ leader: 'fails-over', beforeHeal: 'recovered' }),
       history: harmless,
       verdict: 'inconclusive',
       reason: /has not tested a failover/,
     },
   ],
-  'writes-return': [
+  'write-outage': [
     {
       what: 'writes that came back after the heal',
-      scenario: asking({ writesReturn: true }),
+      scenario: asking({ beforeHeal: 'recovered' }),
       history: () => healedAt(AT.up),
       verdict: 'fail',
-      reason: /down for as long as the fault lasted \(21\.1 s\)/,
+      reason: /at least 21\.1 s, until patroni-chaos healed the fault/,
     },
     {
-      what: 'the same on a busy machine',
-      scenario: asking({ writesReturn: true }),
+      what: 'a late stall that spans the heal',
+      scenario: asking({ beforeHeal: 'recovered' }),
+      history: stalled,
+      verdict: 'pass',
+    },
+    {
+      what: 'that stall where writes have to be up at the heal',
+      scenario: asking({ beforeHeal: 'up' }),
+      history: stalled,
+      verdict: 'fail',
+    },
+    {
+      what: 'writes that came back after the heal, on a busy machine',
+      scenario: asking({ beforeHeal: 'recovered' }),
       history: () => healedAt(AT.up).machine({ from: AT.killed, to: AT.drain }),
       verdict: 'fail',
     },
     {
       what: 'the same while the machine stalled',
-      scenario: asking({ writesReturn: true }),
+      scenario: asking({ beforeHeal: 'recovered' }),
       history: () => healedAt(AT.up).stall({ from: 15_000, to: 29_000 }),
       verdict: 'inconclusive',
     },
@@ -115,10 +131,10 @@ export const DRILLS: Record<string, RedCase[]> = {
       reason: /1 connection without a timeout still hung/,
     },
   ],
-  'old-leader': [
+  rejoin: [
     {
       what: 'an old leader that runs, and does not stream',
-      scenario: asking({ oldLeaderReturns: true }),
+      scenario: asking({ rejoin: 'eventually' }),
       history: () =>
         leaderKill()
           .without((event) => seenOf('patroni1', event) && event.t > AT.healing)
@@ -130,28 +146,28 @@ export const DRILLS: Record<string, RedCase[]> = {
   'readers-leave': [
     {
       what: 'readers that stay with a replica which replays nothing',
-      scenario: asking({ readersLeave: true, lagLimitBytes: 100_000 }),
+      scenario: asking({ readersLeave: { lagLimitBytes: 100_000 } }),
       history: behind,
       verdict: 'fail',
       reason: /ever older rows for as long as the fault lasted/,
     },
     {
       what: 'the same with too little WAL to reach the limit of lag',
-      scenario: asking({ readersLeave: true, lagLimitBytes: 16 * 1024 ** 2 }),
+      scenario: asking({ readersLeave: { lagLimitBytes: 16 * 1024 ** 2 } }),
       history: behind,
       verdict: 'inconclusive',
       reason: /wrote only \d+ kB of WAL/,
     },
     {
       what: 'readers whose rows have no known age',
-      scenario: asking({ readersLeave: true }),
+      scenario: asking({ readersLeave: {} }),
       history: () => harmless().without(({ kind }) => kind === 'read'),
       verdict: 'inconclusive',
       reason: /unknown how old the rows were/,
     },
     {
       what: 'old rows, but no fault to measure them by',
-      scenario: asking({ readersLeave: true }),
+      scenario: asking({ readersLeave: {} }),
       history: () => behind().without(({ kind }) => kind === 'fault'),
       verdict: 'inconclusive',
       reason: /unknown how old the rows were/,

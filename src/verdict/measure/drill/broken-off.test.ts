@@ -13,7 +13,7 @@ it.for(failing)('a failure of $name stands in a drill that is killed before its 
   const whole = red.history().events();
   const killedMs = whole.find((event) => event.kind === 'phase' && event.phase === 'tear-down')?.t ?? Infinity;
   const events = whole.filter(({ t }) => t < killedMs);
-  const result = judge({ ...written, expect: { ...written.expect, drill: written.expect.drill ?? {} } }, events);
+  const result = judge({ ...written, isDrill: true }, events);
   expect(result.drill?.brokenOff).toBeDefined();
   expect(result.drill?.excused).not.toContain(name);
   expect([result.verdict, result.checks.find((check) => check.name === name)?.verdict]).toEqual(['fail', 'fail']);

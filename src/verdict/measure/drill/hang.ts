@@ -4,7 +4,7 @@ import { durationOf } from '../../../core/interval.js';
 import { strandedAtMs } from '../routes/stranded.js';
 import { isCutShort } from '../outage/downtime.js';
 import type { Unanswered } from '../outage/unanswered.js';
-import { faultTimeOf } from './until-heal.js';
+import { findFaultTime } from '../events/heals.js';
 import { FROZEN_CONNECTIONS } from '../../../cluster/components/known-bugs/table.js';
 
 /** Sessions that still hang this long after the cluster's outage are not about to end with it. */
@@ -29,7 +29,7 @@ export function longestHangOf(analysis: Analysis): Hang | undefined {
   });
   if (scenario.load.statementTimeout.ms >= PATIENT_MS) {
     const writes = facts.writes.filter((one) => one.t - one.startMs < HANG_MS || !strandedAtMs(one, facts));
-    const [ms, fault] = [longestWriteMs({ ...facts, writes }), faultTimeOf(analysis)];
+    const [ms, fault] = [longestWriteMs({ ...facts, writes }), findFaultTime(analysis)];
     hangs.unshift({ ms, lastsUntilHeal: fault !== null && ms > durationOf(fault) - 1000 });
   }
   return hangs.toSorted((a, b) => b.ms - a.ms)[0];
@@ -59,6 +59,6 @@ export function neverAnsweredOf(analysis: Analysis): { count: number; bug?: stri
 export function listUnexcusedPlaces({ scenario, unanswered }: Analysis): Unanswered['places'] {
   // As in an audit, a bug of the test cluster's own HAProxy misses no RTO.
   const ofTestCluster = scenario.stack.project || scenario.stack.versions?.['haproxy'] ? [] : [FROZEN_CONNECTIONS.id];
-  const excusedBugs = scenario.expect.drill ? (scenario.expect.drill.excusedBugs ?? []) : ofTestCluster;
+  const excusedBugs = scenario.expect.excusedBugs ?? ofTestCluster;
   return (unanswered?.places ?? []).filter(({ bug }) => bug === undefined || !excusedBugs.includes(bug));
 }

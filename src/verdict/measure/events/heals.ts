@@ -3,6 +3,8 @@ import { traitsOf } from '../../../scenario/faults/registry.js';
 import { BRIEF_BELOW_MS, findLastingAfterMs } from '../../../scenario/file/worst-case.js';
 import type { Facts } from './facts.js';
 import type { Injection } from './injections.js';
+import type { Analysis } from '../analysis.js';
+import { findCutOffMs } from '../outage/downtime.js';
 
 /** Something that we undid: a fault, a command or a setting with an undo, or a command or a surge that we stopped. */
 export interface Heal {
@@ -58,4 +60,16 @@ export function findLastHeal(heals: readonly Heal[], { fromMs, toMs }: Interval)
 /** When the last heal in the second half of that time began; undefined without one. What follows is the recovery. */
 export function findLateHealMs(heals: readonly Heal[], { fromMs, toMs }: Interval): number | undefined {
   return findLastHeal(heals, { fromMs: (fromMs + toMs) / 2, toMs })?.atMs;
+}
+
+/** What begins later than this before a heal may be the heal's own. */
+export const BEFORE_HEAL_MS = 2000;
+
+/** From the first fault, or else step, until the first heal; null if all were over by themselves, or were cut short. */
+export function findFaultTime({ heals, facts }: Analysis): Interval | null {
+  const inTime = heals.filter(({ atMs }) => atMs < findCutOffMs(facts));
+  const faults = inTime.filter(({ of }) => of === 'fault');
+  const chosen = faults.length > 0 ? faults : inTime;
+  const [first] = chosen;
+  return first ? { fromMs: Math.min(...chosen.map(({ effectiveMs }) => effectiveMs)), toMs: first.atMs } : null;
 }

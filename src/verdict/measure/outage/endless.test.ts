@@ -12,6 +12,8 @@ const takenAt = (...all: (number | undefined)[]) => ({
   failovers: all.map((atMs) => ({ milestones: { T4: atMs && { atMs } } })),
 });
 
+const BEFORE_HEAL = { scenario: { expect: { beforeHeal: 'recovered' } } };
+
 function findEnd({ run = beginRun(), parts = [span(10_000, 45_000)], first = {}, departures = [], ...more }) {
   const facts = listFacts(run);
   const limits = { writeOutage: { isWorstCase: true } };
@@ -33,6 +35,13 @@ it.each([
   ['a limit that is no worst case', { limits: {} }, 'endless'],
   ['a supervisor that restarts the node', { departures: [{ kind: 'hold' }, { kind: 'restart' }] }, undefined],
   ['another departure', { departures: [{ kind: 'hold' }] }, 'endless'],
+  ['`beforeHeal`, and a fault that is too short otherwise', { ...BEFORE_HEAL, injections: [kill(14_001)] }, 'endless'],
+  ['`beforeHeal`, and an abort after it', { ...BEFORE_HEAL, first: null, run: abortAt(beginRun(), 45_000) }, 'endless'],
+  [
+    '`beforeHeal`, and an abort before it',
+    { ...BEFORE_HEAL, first: null, run: abortAt(beginRun(), 39_000) },
+    'cut-short',
+  ],
   ['no end', { first: null, run: beginRun().add({ kind: 'waited', t: 45_000, isCutShort: true }) }, 'cut-short'],
 ])('the end of an outage with a heal at 40 s and %s', (_what, given, kind) => {
   expect(findEnd(given)?.kind).toBe(kind);

@@ -2,25 +2,31 @@ import { routerModelOf } from '../../../cluster/components/router-models.js';
 import { formatDuration } from '../../../core/units.js';
 import { BRIEF_BELOW_MS, findReactionMs } from '../../../scenario/file/worst-case.js';
 import type { Analysis } from '../analysis.js';
-import { BEFORE_HEAL_MS } from '../drill/until-heal.js';
 import type { Facts } from '../events/facts.js';
 import { findCutOffMs } from './downtime.js';
-import { findLastHeal, type Heal } from '../events/heals.js';
+import { BEFORE_HEAL_MS, findLastHeal, type Heal } from '../events/heals.js';
 import { boundedOutage } from '../../model/predictions.js';
 import type { HealEnd, OutageEnd, OutageRecord } from './record.js';
 import { durationOf, type Interval } from '../../../core/interval.js';
+
+/** An outage, with the requests at its ends where it has any. */
+type Part = Interval & { last?: Request; first?: Request | null };
+type Request = { t: number; timeline?: number | undefined };
 
 /** Patroni's promotion and the route need this long once a key has expired. */
 const FOLLOW_UP_MS = 5000;
 
 /** Says why an outage did not end by itself; undefined if it did. `facts` are those of its route. */
 export function findOutageEnd(
-  downtime: { parts: readonly Interval[]; first: object | null },
+  downtime: { parts: readonly Part[]; first: object | null },
   facts: Facts,
   analysis: Analysis,
 ): OutageEnd | undefined {
   if (downtime.first !== null) return findHeal(downtime.parts, analysis, facts);
   const hasStopped = findCutOffMs(facts) < Infinity || facts.waits.some(({ isCutShort }) => isCutShort);
+  // An outage that had outlasted the heal has missed `beforeHeal`, however it would have ended.
+  const heal = hasStopped && analysis.scenario.expect.beforeHeal && findHeal(downtime.parts, analysis, facts);
+  if (heal && heal.kind === 'endless') return heal;
   return { kind: hasStopped || downtime.parts.every((part) => beganTooLate(part, facts)) ? 'cut-short' : 'never' };
 }
 
@@ -33,11 +39,12 @@ function beganTooLate(outage: Interval, { waits, config }: Facts): boolean {
 }
 
 /**
- * An outage that was still going on when we healed a fault or a step would last, in production, until a person acts. The heal is
- * part of the failure only where that is meant to pass: a brief fault, or a supervisor that starts its program again.
+ * An outage that was still going on at our heal would last, in production, until a person acts. The heal is part of
+ * the failure only where that is meant to pass: a brief fault or step, or a supervisor that starts its program again.
+ * A scenario with `beforeHeal` has given the cluster all the time that it gets.
  */
-function findHeal(parts: readonly Interval[], analysis: Analysis, { config } = analysis.facts): HealEnd | undefined {
-  const { injections, failovers, facts } = analysis;
+function findHeal(parts: readonly Part[], analysis: Analysis, { config } = analysis.facts): HealEnd | undefined {
+  const { scenario, injections, failovers, facts } = analysis;
   const router = routerModelOf(config);
   const routingMs = config ? router.routing(config).maxMs + router.attempt(config, 'gone').maxMs : 0;
   const reactionMs = config ? findReactionMs(config.patroni) : Infinity;
@@ -45,7 +52,10 @@ function findHeal(parts: readonly Interval[], analysis: Analysis, { config } = a
   const ends = listSpannedHeals(parts, analysis).flatMap(({ heal, part }): HealEnd[] => {
     const { of, beganMs, atMs: healMs, lastsFromMs } = heal;
     const isUntilFailover = facts.waits.some(({ what, t }) => what === 'failover' && t > part.fromMs && t <= healMs);
-    if ((isRestarted && of === 'fault') || (!isUntilFailover && healMs < lastsFromMs)) return [];
+    if (isRestarted && of === 'fault') return [];
+    if (scenario.expect.beforeHeal !== undefined)
+      return [{ kind: isLateStall(part, heal, analysis) ? 'healed' : 'endless', healMs, isUntilFailover }];
+    if (!isUntilFailover && healMs < lastsFromMs) return [];
     // The route may still have been on its way to a new leader.
     const isFollowing = failovers.some(
       ({ milestones: { T4 } }) => T4 && T4.atMs < healMs && T4.atMs + routingMs > healMs,
@@ -63,12 +73,20 @@ export function isHealedAsSupervisor({ scenario }: Analysis): boolean {
   return scenario.departures?.some(({ kind }) => kind === 'restart') === true;
 }
 
+/** An outage that began in the second half of a fault, and without a promotion, may span the heal by chance. */
+function isLateStall({ fromMs, last, first }: Part, { effectiveMs, atMs }: Heal, { scenario }: Analysis): boolean {
+  return (
+    scenario.expect.beforeHeal !== 'up' && first?.timeline === last?.timeline && fromMs >= (effectiveMs + atMs) / 2
+  );
+}
+
 /** The heals that may have ended one of these outages, each with that outage. */
-function listSpannedHeals(parts: readonly Interval[], analysis: Analysis): { heal: Heal; part: Interval }[] {
+function listSpannedHeals(parts: readonly Part[], analysis: Analysis): { heal: Heal; part: Part }[] {
   return analysis.heals.flatMap((heal) => {
     const { of, atMs, lastsFromMs } = heal;
     const part = parts.find(({ fromMs, toMs }) => fromMs < atMs - BEFORE_HEAL_MS && toMs >= atMs);
-    if (!part || lastsFromMs === Infinity || atMs >= findCutOffMs(analysis.facts)) return [];
+    const isMeantToPass = lastsFromMs === Infinity && analysis.scenario.expect.beforeHeal === undefined;
+    if (!part || isMeantToPass || atMs >= findCutOffMs(analysis.facts)) return [];
     return of === 'step' && isUsualFailover(part, analysis) ? [] : { heal, part };
   });
 }
@@ -103,11 +121,13 @@ export function findFreeingHeal(wait: readonly Interval[], analysis: Analysis): 
 
 /**
  * Returns the end of an outage as the limit in force sees it. A scenario's own limit allows for the heal of a fault with a
- * fixed hold, and an RTO never does. A drill has the check `writes-return` for the same question.
+ * fixed hold, and an RTO never does. With `beforeHeal`, the scenario says it itself.
  */
 export function findJudgedEnd({ end }: OutageRecord, { limits, scenario }: Analysis): OutageEnd | undefined {
   if (!end || !('healMs' in end)) return end;
-  return !scenario.expect.drill && (limits.writeOutage?.isOption || end.isUntilFailover) ? end : undefined;
+  const { beforeHeal } = scenario.expect;
+  const isMiss = beforeHeal === undefined ? end.isUntilFailover : beforeHeal !== 'any' && end.kind === 'endless';
+  return limits.writeOutage?.isOption || isMiss ? end : undefined;
 }
 
 /** Returns the outage of the load that only our heal has ended, after the cluster had had time to act. */

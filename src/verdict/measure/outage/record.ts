@@ -80,7 +80,14 @@ export function summarizeOutage(record: OutageRecord): OutageSummary {
   const waitedMs = measuredMs - totalOf(findDelay(record).during);
   const floorMs = leastMs === undefined ? 0 : Math.min(measuredMs, Math.max(waitedMs, leastMs)) + unusedMs;
   const figures = { floorMs, measuredMs, worstMs: measuredMs + unusedMs, unused, ...(endlessWait && { endlessWait }) };
-  return { sender, kind, fromMs, toMs, ...figures, ...(end && { end: end.kind }) };
+  return {
+    sender,
+    kind,
+    fromMs,
+    toMs,
+    ...figures,
+    ...(end && { end: end.kind }),
+  };
 }
 
 /** What each timer adds to the measurement in the worst case. */

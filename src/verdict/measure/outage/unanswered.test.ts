@@ -70,7 +70,7 @@ describe('a connection without a timeout', () => {
       .config({ route })
       .add({ ...move, t: 500, held: true })
       .add({ ...move, t: HUNG.startMs + afterMs, held: false });
-    const result = judged(builder, { haproxy: '3.2.26' }, scenario({}, { drill: { hungSessions: '<= 30s' } }));
+    const result = judged(builder, { haproxy: '3.2.26' }, scenario({}, { hungSessions: '<= 30s', excusedBugs: [] }));
     expect(result.unanswered?.text).toMatch(why);
     expect(result.checks.find(({ name }) => name === 'never-answered')?.verdict).toBe(verdict);
   });

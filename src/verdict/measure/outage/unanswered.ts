@@ -100,7 +100,7 @@ export interface Hang {
 
 /** The RTO, which limits the wait of such a connection too. Undefined without one, and for one of 0. */
 export function findConnectionLimit({ scenario, limits }: Analysis): Comparison | undefined {
-  const limit = scenario.expect.drill?.hungSessions ?? (limits.writeOutage?.isOption && limits.writeOutage.bound);
+  const limit = scenario.expect.hungSessions ?? (limits.writeOutage?.isOption && limits.writeOutage.bound);
   return isUpperLimit(limit) && limit.value > 0 ? limit : undefined;
 }
 

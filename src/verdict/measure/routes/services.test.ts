@@ -139,7 +139,7 @@ it('fails a service that has exited, whatever the scenario expects of it', () =>
 });
 
 it('fails a service that stays down in a drill that tolerates hanging sessions', () => {
-  const drill = { drill: { hungSessions: 'any' } };
+  const drill = { hungSessions: 'any' };
   expect(
     findCheck(judgeWith(withServices({ shop: (t: number) => (t > AT.killed ? FAILED : {}) }), drill))?.verdict,
   ).toBe('fail');
