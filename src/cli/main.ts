@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { CommanderError } from 'commander';
+import { foldExitCodes } from './exit-code.js';
 import { formatJson } from './json-output.js';
 import { ChaosError, ExitCode, messageOf } from '../core/errors.js';
 import { maskOutgoing } from '../core/output.js';
@@ -58,6 +59,5 @@ process.stderr.write(pathHint(process.env));
 // Last of all, however the command has ended.
 if (namesHosts(process.argv)) process.stderr.write((await import('../targets/left.js')).describeLeftOnHosts());
 const isLost = ((await flushStderr()) ?? unwritten) !== undefined;
-const isVerdict = exitCode < ExitCode.environment;
 // Exits explicitly: a timer left by a library must not keep a pipeline waiting.
-process.exit(isLost && isVerdict ? ExitCode.environment : exitCode);
+process.exit(isLost ? foldExitCodes([exitCode, ExitCode.environment]) : exitCode);
