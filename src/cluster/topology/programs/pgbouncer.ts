@@ -7,6 +7,7 @@ import {
   parameterOf,
   parsePgbouncerConfig,
   type PgbouncerConfig,
+  type Statement,
 } from '../../components/pgbouncer/config-file.js';
 import { OWN_DIRECTORY, PASSWORD_STAND_IN, TWIN_PATHS } from '../../components/pgbouncer/twin-paths.js';
 import { TLS_DIRECTORY } from '../../components/tls.js';
@@ -72,10 +73,16 @@ function resolved(file: string, { statements, databases, listens }: PgbouncerCon
   const lines = file.split('\n').map((text, index) => {
     const here = statements.filter(({ line }) => line === index + 1);
     if (here.length === 1 && here.every(isParametersHeader)) return `[pgbouncer] %include ${DEFAULTS}`;
+    if (here.some(admitsAnyone)) return text.replace(/(?<==\s*)(?:trust|any)\b/i, 'md5');
     const { port } = databases.find(({ line }) => line === index + 1) ?? listens;
     return escaped(text).replaceAll(ADDRESS_STAND_IN, (_all, host: string) => context.addressOf(host, port));
   });
   return lines.join('\n');
+}
+
+/** A twin's port can be open to other machines, and a superuser's session could reach its DCS. So it asks for a password. */
+function admitsAnyone({ name, value }: Statement): boolean {
+  return name === 'auth_type' && /^(trust|any)$/i.test(value);
 }
 
 /**
@@ -86,6 +93,7 @@ function loginOf({ statements, write }: PgbouncerConfig): 'none' | 'secret' | 'p
   const valueOf = (name: string): string => parameterOf(statements, name)?.value.toLowerCase() ?? '';
   const asksServer = valueOf('auth_user') !== '' || write?.options.has('auth_user');
   const type = valueOf('auth_type') || 'md5';
+  if (type === 'any') return 'password';
   if (valueOf('auth_file') === '' && !asksServer) return 'none';
   // PgBouncer can log in with a SCRAM secret only as the client that has just proved it.
   if (write?.options.has('user') || !/^(md5|scram-sha-256|hba)$/.test(type)) return 'password';
