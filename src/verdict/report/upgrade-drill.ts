@@ -1,12 +1,12 @@
 import type { Check } from '../checks/result.js';
 import type { DrillSummary } from '../explain/drill-summary.js';
 import type { RunResult } from '../explain/run-result.js';
-import { recordWait, summarizeOutage, type EndKind, type OutageSummary } from '../measure/outage/record.js';
-import { findLoadRoute, listRecords } from '../explain/outage-end.js';
+import type { OutageSummary } from '../measure/outage/record.js';
+import { listRecords } from '../explain/outage-end.js';
 
 /** What a drill said of its outage up to 0.15.0. */
 interface StoredDrill extends DrillSummary {
-  downtime?: { ms: number };
+  downtime?: unknown;
   unended?: 'for-good' | 'cut-short';
   lastsUntilHeal?: boolean;
 }
@@ -39,17 +39,9 @@ export function upgradeDrillResult(result: RunResult): RunResult {
   };
 }
 
-function upgradeRecords(result: RunResult, { downtime, unended, lastsUntilHeal }: StoredDrill): OutageSummary[] {
-  if (!downtime) return result.outages;
-  const [own] = listRecords(result, 'route').toSorted((a, b) => b.measuredMs - a.measuredMs);
-  const fromMs = result.timings.writeOutage?.fromMs ?? 0;
-  const wait = recordWait(findLoadRoute(result) ?? 'load', { fromMs, toMs: fromMs + downtime.ms }, []);
-  // Before 0.14.0, a run had no records.
-  const record = own ?? { ...summarizeOutage(wait), kind: 'route' as const };
-  const isEndless = lastsUntilHeal && unended !== 'for-good';
-  const end: EndKind | undefined = isEndless
-    ? 'endless'
-    : (record.end ?? (unended === 'cut-short' ? unended : undefined));
-  const upgraded = { ...record, ...(end && { end }) };
-  return [upgraded, ...result.outages.filter((one) => one !== own)];
+/** The drill's own rule could find that only the heal had ended the longest outage, where its record has no end. */
+function upgradeRecords(result: RunResult, { unended, lastsUntilHeal }: StoredDrill): OutageSummary[] {
+  if (!lastsUntilHeal || unended === 'for-good') return result.outages;
+  const [longest] = listRecords(result, 'route').toSorted((a, b) => b.measuredMs - a.measuredMs);
+  return result.outages.map((record) => (record === longest ? { ...record, end: 'endless' } : record));
 }

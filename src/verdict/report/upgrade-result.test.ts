@@ -81,7 +81,7 @@ it("gives a drill's own checks and figures to the ordinary checks and records", 
     'old-leader': 'fail',
   };
   const checks = Object.entries(verdicts).map(([name, verdict]) => ({ name, verdict }));
-  const drill = { excused: ['old-leader'], lastsUntilHeal: true, downtime: { ms: 9000, outages: 2 } };
+  const drill = { excused: ['old-leader'], lastsUntilHeal: true };
   const result = upgradeResult({ ...first, checks, drill });
   expect(result.checks).toEqual([
     { name: 'write-outage', verdict: 'fail' },
@@ -89,5 +89,5 @@ it("gives a drill's own checks and figures to the ordinary checks and records", 
     { name: 'rejoin', verdict: 'fail' },
   ]);
   expect(result.drill).toEqual({ excused: ['rejoin'] });
-  expect(result.outages).toMatchObject([{ kind: 'route', measuredMs: 9000, end: 'endless' }]);
+  expect(result.outages).toMatchObject([{ kind: 'route', end: 'endless' }]);
 });

@@ -91,9 +91,15 @@ export const DRILLS: Record<string, RedCase[]> = {
       verdict: 'fail',
     },
     {
-      what: 'the same while the machine stalled',
+      what: 'the same while the machine stalled only in the wait for the leader key',
       scenario: asking({ beforeHeal: 'recovered' }),
       history: () => healedAt(AT.up).stall({ from: 15_000, to: 29_000 }),
+      verdict: 'fail',
+    },
+    {
+      what: 'an outage until the heal that a stall of the machine covers',
+      scenario: asking({ beforeHeal: 'up' }),
+      history: () => stalled().stall({ from: 11_000, to: 16_000 }),
       verdict: 'inconclusive',
     },
   ],
