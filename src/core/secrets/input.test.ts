@@ -34,8 +34,15 @@ it.each([
 it.each(['STRIPE=X ./serve', './serve X', './serve --with=X', 'curl https://hooks.example/services/X'])(
   'hides what looks like a secret in %s',
   (command) => {
-    for (const secret of ['sk_live_4eC39HqLyjWDarj', 'hunter2', 'CANARYword', 'canaryPlace7'])
-      expect(hideInText(command.replace('X', secret))).toBe(command.replace('X', '[hidden]'));
+    for (const secret of [
+      'sk_live_4eC39HqLyjWDarj',
+      'hunter2',
+      'CANARYword',
+      'canaryPlace7',
+      'Sup3r$ecret!',
+      'Q'.repeat(24),
+    ])
+      expect(hideInText(command.replace('X', () => secret))).toBe(command.replace('X', '[hidden]'));
   },
 );
 
@@ -51,6 +58,10 @@ it.each([
   'docker run --rm -p 8000:8000 -e DATABASE_URL shop:latest',
   "curl 'http://127.0.0.1:8000/v2/orders?id={id}&format=json&token=${TOKEN}'",
 ])('keeps %s', (command) => expect(hideInText(command)).toBe(command));
+
+it.each(['a\\ b', "ab'cd'ef", '$3cr3t'])('hides the whole password %s', (password) => {
+  expect(hideInText(`DB_PASS=${password} ./serve`)).toBe('DB_PASS=[hidden] ./serve');
+});
 
 it('hides the word after an option in a list of words', () => {
   expect(hideInWords(['serve', '--token', 'two words', '--mode', 'fast'])).toEqual([
@@ -74,6 +85,7 @@ it.each([
   "CREATE ROLE a LOGIN PASSWORD 'X'",
   'ALTER ROLE a password $p$X$p$',
   "ALTER SYSTEM SET app.signer = 'X'",
+  "ALTER SYSTEM SET archive_command = 'push X %p'",
   "SELECT set_config('app.a', 'X', false)",
   "CREATE SUBSCRIPTION s CONNECTION 'host=a password=X' PUBLICATION p",
   "SELECT pgp_sym_encrypt('a', 'X')",
@@ -137,5 +149,6 @@ it.each([
   'psycopg2.OperationalError: connection to server at "127.0.0.1", port 5000 failed: Connection refused',
   'org.postgresql.util.PSQLException: FATAL: password authentication failed for user "app"',
   "KeyError: 'total'",
+  '{"time":1772359200123,"msg":"listening"}',
   '2026-03-01T10:00:00.123Z error: cannot execute INSERT in a read-only transaction',
 ])('keeps what a service prints in %s', (line) => expect(maskPrinted(line)).toBe(line));

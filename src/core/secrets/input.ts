@@ -9,7 +9,7 @@ import { isSecretName, isSuspect, isToken, isValue } from './suspects.js';
  */
 
 const URL = /\b[a-z][a-z\d+.-]*:\/\/[^\s'"]+/gi;
-const VALUE = String.raw`'(?:[^']|'\\''|'')*'|"(?:[^"\\]|\\.)*"|\\"(?:(?!\\").)*\\"|[^\s'"]*[^\s'";&|,)}\\]\}?`;
+const VALUE = String.raw`'(?:[^']|'\\''|'')*'|"(?:[^"\\]|\\.)*"|\\"(?:(?!\\").)*\\"|(?:\\ |[^\s'"]|'\w+'(?=\w))*[^\s'";&|,)}\\]\}?`;
 /** Each has the groups `before` and `value`. One with `name` counts only if that announces a secret. */
 const PLACES = [
   // In quotes, as a header is, the value goes on to their end.
@@ -25,8 +25,9 @@ const PLACES = [
 const SQL_PASSWORD =
   /(?<before>\bpassword\s+(?:E|U&)?)(?<value>'(?:[^'\\]|''|\\.)*'(?:\s*\n\s*'[^']*')*|(?<tag>\\?\$\w*\\?\$).*?\k<tag>)/dgis;
 const SQL_LITERAL = /'((?:[^']|'')*)'/g;
-const ABOUT_SECRETS = /pass|secret|token|(?<!primary |foreign )key|crypt|hmac|credential|\w\.\w+'?\s*(?:=|to\b|,)\s*'/i;
-const PLAIN_LITERAL = /^(?:[\d.:]*\s?[a-zA-Z]{0,3}|[a-z_][a-z_ ,.*%]*\d{0,2})$/;
+const ABOUT_SECRETS =
+  /pass|secret|token|(?<!primary |foreign )key|crypt|hmac|_command|credential|\w\.\w+'?\s*(?:=|to\b|,)\s*'/i;
+const PLAIN_LITERAL = /^(?:[\d.:]{0,12}\s?[a-zA-Z]{0,3}|[a-z_][a-z_ ,.*%]*\d{0,2})$/;
 const WORD = /(?<!\$\{?)(?<![^\s'"`=:,;&|()<>{}[\]?])[^\s'"`=:,;&|()<>{}[\]?\\]+/g;
 const PLAIN_ARGUMENT =
   /^(?:-[a-zA-Z]{1,3}|--[a-z-]+|!|\]|\d{1,4}s?|(?:archive|wal)-[a-z]+|--stanza=[\w-]+|\d?>{1,2}|(?:\d?>{1,2}|<|--[a-z-]+=)?(?:%[a-z]|\.{0,2}\/)[\w./%-]*)$/;
@@ -98,6 +99,7 @@ export function hideInSql(sql: string): string {
   };
   return hideNamed(sql)
     .replace(SQL_LITERAL, hideLiteral)
+    .replaceAll(/(?<=\$\w*\$)\w+(?=\$)/g, (word) => (isSuspect(word) ? hideSuspect(word, '') : word))
     .replaceAll(/\w+/g, (word) => (isToken(word) ? hideSuspect(word, '') : word));
 }
 
