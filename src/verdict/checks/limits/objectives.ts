@@ -20,7 +20,7 @@ export function beyondRtoMs(rtoMs: number | undefined): number {
 }
 
 /** The limit that an RPO puts on lost writes: a span of time, or a count of 0. */
-export function limitLoss(rpoMs: number): Comparison {
+function limitLoss(rpoMs: number): Comparison {
   if (rpoMs === 0) return new Comparison('=', 0, 0, '--rpo');
   return new Comparison('<=', rpoMs, `<= ${formatObjective(rpoMs)}`, '--rpo');
 }
