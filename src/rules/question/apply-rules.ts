@@ -38,7 +38,7 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
   scenario.filesSay = {
     warnings: listFileWarnings(question),
     doubts: listFileDoubts(question),
-    settingLines: listSettingLines(input),
+    settingLines: listSettingLines(question),
     nodeNames: listNodeNames(question),
     untested: [...(await listUnsaved(scenario, read.stack)), ...listUntested(question)],
     accepted: listAccepted(question),

@@ -447,3 +447,26 @@ it('only names a mistake before a run whose result has its fix', async () => {
   const named = await describeForegone({ scenario }, SCREEN, undefined, true);
   expect(named?.match(/^[A-Z]\w+/gm)).toEqual(['Cause']);
 });
+
+describe("the lines of a run's timers", () => {
+  const readLines = async (options: object = {}) => {
+    const { settingLines = {} } = (await prepare(write(), { ...LIMITS, ...options })).filesSay ?? {};
+    const readLine = (place: string) => {
+      const [, path = '', line] = /^(.*):(\d+)$/.exec(place) ?? [];
+      return readFileSync(path, 'utf8').split('\n')[Number(line) - 1];
+    };
+    return (key: string) => settingLines[key]?.map(readLine);
+  };
+
+  it('are in its scenario, for each program', async () => {
+    const lines = await readLines();
+    expect(lines('loop_wait')?.[0]).toContain('loop_wait');
+    expect(lines('HAProxy rise')).toEqual([expect.stringContaining('rise')]);
+    expect(lines('PgBouncer server_login_retry')).toBeUndefined();
+  });
+
+  it('lack a line that --set overrules', async () => {
+    const lines = await readLines({ set: ['haproxy_downinter=1s'] });
+    expect([lines('HAProxy downinter'), lines('HAProxy fastinter')?.length]).toEqual([undefined, 1]);
+  });
+});

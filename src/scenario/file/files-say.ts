@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { ProgramSetting } from '../../cluster/components/bound.js';
 
 const objective = z.enum(['rto', 'rpo', 'one-primary', 'integrity']);
 
@@ -123,3 +124,13 @@ export type Acceptance = z.infer<typeof acceptanceSchema>;
 export type FileWarning = z.infer<typeof warningSchema>;
 export type FileDoubt = z.infer<typeof doubtSchema>;
 export type FilesSay = NonNullable<z.infer<typeof filesSaySchema>>;
+
+/** The key of a setting in `settingLines`: "ttl", "HAProxy rise". */
+export function nameSettingKey({ program, name }: ProgramSetting): string {
+  return program === 'Patroni' || program === 'PostgreSQL' ? name : `${program} ${name}`;
+}
+
+/** Returns the lines of the user's files that set it: db1.yml:10. Empty where the run has recorded none. */
+export function findSettingLines(filesSay: FilesSay | undefined, setting: ProgramSetting): string[] {
+  return filesSay?.settingLines?.[nameSettingKey(setting)] ?? [];
+}

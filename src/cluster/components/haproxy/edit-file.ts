@@ -19,7 +19,16 @@ import {
 } from './listeners.js';
 import { serversOf } from './servers.js';
 
-const SERVER_OPTIONS = ['on-marked-down', 'inter', 'fastinter', 'downinter', 'fall', 'maxconn', 'port'] as const;
+const SERVER_OPTIONS = [
+  'on-marked-down',
+  'inter',
+  'fastinter',
+  'downinter',
+  'rise',
+  'fall',
+  'maxconn',
+  'port',
+] as const;
 type Directive = 'mode' | 'filter' | `timeout ${'client' | 'server' | 'connect' | 'check' | 'tunnel'}`;
 
 /** The port for writes, or that for reads. With `side` it is a further port of that use, by the name of its backend. */

@@ -82,7 +82,7 @@ export function listPgbouncerListeners(files: Files): Listener[] {
 }
 
 /** Returns the line of a parameter in each PgBouncer's file, or that of the entry for writes where it is not set. */
-export function locateParameter({ deployment }: Files, name: string): Setting[] {
+export function locateParameter({ deployment }: Pick<Files, 'deployment'>, name: string): Setting[] {
   return deployment.pgbouncer.instances.map((pooler) => {
     const { statements, entries } = pooler.config;
     return locate(pooler, (parameterOf(statements, name) ?? entries.find(({ use }) => use === 'write'))?.line ?? 1);
