@@ -25,7 +25,7 @@ it.each([
 ])('%s passes on sound hosts', async (title, proof) => {
   await whole();
   const [name = '', powered] = title.split(' ');
-  const { verdict, cause, faults, conditions = [] } = await drill(lab, name, ...(powered ? powerOptions(lab) : []));
+  const { verdict, cause, faults, conditions } = await drill(lab, name, ...(powered ? powerOptions(lab) : []));
   expect([verdict, cause]).toEqual(['pass', null]);
   expect(JSON.stringify(faults)).toContain(proof);
   expect(conditions.some((one) => one.name === 'no-power-command')).toBe(title === 'leader-kill');

@@ -13,9 +13,7 @@ const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 /** Lists everything in which a result and its printed text differ from the table or from the prober. */
 export function listDifferences(cell: Cell, result: RunResult, text: string, probed: Probed['outages']): string[] {
-  const outages = (result.outages ?? []).filter(
-    ({ kind, sender }) => kind === 'route' && sender === result.route?.name,
-  );
+  const outages = result.outages.filter(({ kind, sender }) => kind === 'route' && sender === result.route?.name);
   return [
     ...(result.verdict === cell.verdict ? [] : [`the verdict is ${result.verdict}, not ${cell.verdict}`]),
     ...(result.route?.router === cell.router ? [] : [`the router is ${result.route?.router}, not ${cell.router}`]),

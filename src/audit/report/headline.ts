@@ -46,7 +46,7 @@ function summarizeFiles(judged: Judged): Headline {
   const open = shownObjectives(judged).filter(({ state }) => state === 'unknown');
   if (open.length > 0)
     return [describeUndecided(open, judged), first && !first.restsOn ? pointToCause(first) : pointToTest(judged)];
-  if (first) return [first.title ?? 'the files have a mistake', pointToCause(first)];
+  if (first) return [first.title, pointToCause(first)];
   if (warnings.length === 0) return ['nothing found in the files', 'no drill has run'];
   return [
     'nothing else found in the files',

@@ -72,7 +72,7 @@ export function renderSarif(result: AuditResult): string {
 }
 
 function ofRemark(remark: Remark): Problem {
-  const { rule, title = rule, severity, accepted, at } = remark;
+  const { rule, title, severity, accepted, at } = remark;
   return {
     ...{ rule, title, severity, accepted, at },
     level: remark.restsOn ? 'note' : LEVELS[severity],

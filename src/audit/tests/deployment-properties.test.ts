@@ -168,8 +168,7 @@ describe('a changed setting changes the twin, leaves an objective undecided, or 
       throw error;
     });
     const isHarmless = input?.stack.changes?.some(
-      ({ at, kind = '' }) =>
-        kind in HARMLESS_KINDS && harmlessAt.some((line) => at.endsWith(`${basename(path)}:${line}`)),
+      ({ at, kind }) => kind in HARMLESS_KINDS && harmlessAt.some((line) => at.endsWith(`${basename(path)}:${line}`)),
     );
     const isSameTwin = input !== undefined && printTwin(input) === printTwin(control);
     const isUnnoticed = isSameTwin && !isHarmless && undecidedBy(await planAudit(input, OBJECTIVES)).length === 0;

@@ -103,7 +103,7 @@ describe('a campaign with a limit', () => {
     expect(explain(result)).toMatch(/round/i);
   });
 
-  const longestMs = Math.max(...(judgeRun(SETUP, SOUND, {}).outages ?? []).map(({ measuredMs }) => measuredMs));
+  const longestMs = Math.max(...judgeRun(SETUP, SOUND, {}).outages.map(({ measuredMs }) => measuredMs));
   const near = fc.tuple(drawTrials(drawOutages(1, 1, ['haproxy'])), fc.integer({ min: 1000, max: 1500 }));
   law(
     'passes a busy switchover just beyond it after good repeats, and shows it',

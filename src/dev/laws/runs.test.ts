@@ -144,7 +144,7 @@ describe('no verdict changes', () => {
     recording: 'two-faults',
     kind: setup.kind ?? 'worst case',
   }));
-  const listWorstCases = ({ outages = [] }: RunResult) =>
+  const listWorstCases = ({ outages }: RunResult) =>
     outages
       .filter(({ worstMs }) => worstMs > 20_000)
       .map(({ sender, worstMs }) => `${sender} ${worstMs.toFixed(0)}`)

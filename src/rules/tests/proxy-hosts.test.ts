@@ -48,9 +48,7 @@ async function read(proxies: Record<string, Change>, by = 'options'): Promise<In
 
 const warn = async (input: Input) => (await warningsOf(input, OBJECTIVES)).filter(({ isGuess }) => !isGuess);
 const listOpen = ({ stack }: Input) => [
-  ...new Set(
-    stack.changes?.flatMap(({ kind, name }) => (/left-out|added|changed|assumed/.test(kind ?? '') ? name : [])),
-  ),
+  ...new Set(stack.changes?.flatMap(({ kind, name }) => (/left-out|added|changed|assumed/.test(kind) ? name : []))),
 ];
 
 describe.for([

@@ -60,7 +60,7 @@ describe('a run of two failovers', () => {
     expect(terminal).toContain('patroni1 → patroni2 → patroni3');
     const back = marksOf(result).filter(({ label }) => label === 'writes back');
     expect(back.map(({ atMs }) => atMs)).toEqual([31_100, SECOND.firstAck]);
-    const taken = result.failovers?.[1]?.milestones.T4?.event ?? 0;
+    const taken = result.failovers[1]?.milestones.T4?.event ?? 0;
     expect(html).toContain(`id="e${taken}"`);
   });
 });
@@ -100,7 +100,7 @@ describe('writes that were still down when the load ended', () => {
 it('a page does not grow with the number of failovers', () => {
   const events = twoFailovers().events();
   const result = judge(TWO_FAILOVERS, events);
-  const [first] = result.failovers ?? [];
+  const [first] = result.failovers;
   const failovers = first ? Array.from({ length: 40 }, () => first) : [];
   const { html, markdown } = rendered({ ...result, failovers }, events);
   expect(count(html, '<div class="waterfall">')).toBe(MOST_SHOWN);

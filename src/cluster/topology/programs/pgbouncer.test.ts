@@ -8,6 +8,6 @@ it.each([
 ])('a twin of PgBouncer with %j asks for a password that the load has', (lines, type) => {
   const file = `[databases]\napp = host=127.0.0.1 user=app\n[pgbouncer]\n${lines}\n`;
   const { files, run } = pgbouncerRunner.service({ file } as never, {} as never);
-  expect(/auth_type\s*=\s*(\S+)/.exec(files?.['/etc/pgbouncer/twin.ini'] ?? '')?.[1]).toBe(type);
+  expect(/auth_type\s*=\s*(\S+)/.exec(files['/etc/pgbouncer/twin.ini'] ?? '')?.[1]).toBe(type);
   expect(run).toContain(`printf '"app"`);
 });

@@ -15,7 +15,7 @@ function conditions(stack: object = {}, { pgbouncer, ...start }: Recorded = {}):
     .map((event) => (event.kind === 'run-start' ? { ...event, ...start } : event))
     .map((event) => (event.kind === 'config' && pgbouncer ? { ...event, pgbouncer } : event));
   const result = judge({ ...usual, stack: { ...usual.stack, ...stack } }, events);
-  return Object.fromEntries((result.conditions ?? []).map(({ name, text }) => [name, text]));
+  return Object.fromEntries(result.conditions.map(({ name, text }) => [name, text]));
 }
 
 const POOLED = {
@@ -70,7 +70,7 @@ it('says when a host gave up its virtual IP', () => {
   const events = leaderKill()
     .events()
     .map((event) => (event.kind === 'fault' ? { ...event, withdraws: true as const } : event));
-  expect(judge(scenario(), events).conditions?.map(({ name }) => name)).toContain('virtual-ip-given-up');
+  expect(judge(scenario(), events).conditions.map(({ name }) => name)).toContain('virtual-ip-given-up');
   expect(JSON.stringify(judge(scenario(), events).conditions)).not.toMatch(/keepalived|advert_int/);
   expect(conditions()).not.toHaveProperty('virtual-ip-given-up');
 });

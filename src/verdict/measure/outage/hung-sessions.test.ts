@@ -94,7 +94,7 @@ it.for([
   const builder = steady().without(({ kind, t }) => kind === 'write' && t > 10_000 && t < 10_200);
   const result = judge(STEADY_SCENARIO, builder.log(10_010, node, 'shutdown').log(10_190, node, 'accepting').events());
   expect(findCheck(result, 'write-outage')?.verdict).toBe(verdict);
-  expect(result.outages?.[0]?.measuredMs).toBe(ms);
+  expect(result.outages[0]?.measuredMs).toBe(ms);
 });
 
 it.for([

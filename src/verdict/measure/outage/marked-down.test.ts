@@ -54,7 +54,7 @@ describe("a connection that hangs at a user's HAProxy, whose view is not recorde
     const { unanswered, knownBugs } = judged(way);
     expect(unanswered?.places).toMatchObject([{ hung: 1, bug: BUG }]);
     expect(unanswered?.text).toContain('by a known bug of HAProxy 3.0.11');
-    expect(knownBugs?.find(({ id }) => id === BUG)?.isShown).toBe(true);
+    expect(knownBugs.find(({ id }) => id === BUG)?.isShown).toBe(true);
   });
 
   it.each<[string, Way]>([

@@ -25,8 +25,7 @@ function judged(builder: HistoryBuilder, versions: object = {}, of = scenario())
   );
 }
 
-const shownIn = ({ knownBugs = [] }: RunResult): string[] =>
-  knownBugs.filter(({ isShown }) => isShown).map(({ id }) => id);
+const shownIn = ({ knownBugs }: RunResult): string[] => knownBugs.filter(({ isShown }) => isShown).map(({ id }) => id);
 
 describe('a connection without a timeout', () => {
   const untimed = (change: Partial<Attempt> = {}): HistoryBuilder =>
@@ -174,7 +173,7 @@ describe('a known bug of Patroni', () => {
 
   it('is a suspect only with its faults and its failed check', () => {
     const suspects = (builder: HistoryBuilder): string[] | undefined =>
-      judged(builder, { patroni: '3.0.2' }).knownBugs?.flatMap(({ id, mayExplain }) =>
+      judged(builder, { patroni: '3.0.2' }).knownBugs.flatMap(({ id, mayExplain }) =>
         mayExplain.length > 0 ? id : [],
       );
     const duplicated = (lost: number): HistoryBuilder =>

@@ -78,8 +78,8 @@ it('states the sizes and the work in every format, and what still flatters', () 
     expect(report).toMatch(/The crash recovery took 20\.0\ss for 2\.0\sGB/);
   }
   expect(marked.join()).not.toContain('<i>.sql');
-  const names = result.conditions?.map(({ name }) => name);
-  expect(names?.filter((name) => /checkpoint|empty|copies/.test(name))).toEqual(['fresh-checkpoint']);
+  const names = result.conditions.map(({ name }) => name);
+  expect(names.filter((name) => /checkpoint|empty|copies/.test(name))).toEqual(['fresh-checkpoint']);
 });
 
 it('reads each kind of work from the logs', () => {

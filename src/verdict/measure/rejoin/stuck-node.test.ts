@@ -38,7 +38,7 @@ describe('a node that does not come back', () => {
       .log(12_000, 'patroni3', 'timeline-forked', 'timeline 1 before current recovery point 0/3000500');
     const { cause, knownBugs } = judge(replicaStop(), builder.events());
     expect(cause?.endsWith('That is the known bug killed-replica-ahead.')).toBe(isBug);
-    expect(knownBugs?.find(({ id }) => id === 'killed-replica-ahead')?.isShown).toBe(isBug);
+    expect(knownBugs.find(({ id }) => id === 'killed-replica-ahead')?.isShown).toBe(isBug);
   });
   it('may be due to the machine if Patroni refused its reinit after a stall', () => {
     const reinit = { fault: 'operation', target: 'patroni3', node: 'patroni3', injection: 2 };
