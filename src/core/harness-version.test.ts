@@ -29,6 +29,7 @@ import { toMarkdown } from '../verdict/report/document/markdown.js';
 import { matrixJson, suiteMatrix } from '../verdict/report/suite-matrix/matrix.js';
 import { matrixPage } from '../verdict/report/suite-matrix/page.js';
 import { renderMatrixText } from '../verdict/report/suite-matrix/terminal.js';
+import { upgradeResult } from '../verdict/report/upgrade-result.js';
 import type { VersionStamp } from './harness-version.js';
 import { packageVersion } from './paths.js';
 
@@ -37,7 +38,7 @@ const VERSION = packageVersion();
 const OWN = `patroni-chaos ${VERSION}`;
 const OF_OLD_RUNS = `${OWN} (recorded by a release before 0.9.0)`;
 const PROPERTY = `<property name="harnessVersion" value="${VERSION}"/>`;
-const OLD_RUN = storedJson(RELEASE, 'run.json') as RunResult;
+const OLD_RUN = upgradeResult(storedJson(RELEASE, 'run.json') as RunResult);
 
 const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');
 

@@ -34,9 +34,9 @@ it('has a cell for each promise, and marks only the one that is broken', () => {
       a-frozen *      · 17.1 s     ✓ none      ✗ no       ✗ 49 writes  ✓ pg_rewind"
   `);
   expect(lines.flatMap((line) => /^(?:FAIL|ERROR) +([\w-]+):/.exec(line)?.[1] ?? [])).toEqual([
-    'e-never-began',
     'b-slow',
     'd-other-means',
+    'e-never-began',
   ]);
 });
 

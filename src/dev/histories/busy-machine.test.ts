@@ -57,7 +57,7 @@ it('an inconclusive run shows its finding, its broken link and a remedy, on the 
   for (const render of [renderBriefSummary, renderMarkdown, renderHtml]) {
     const text = render(result, events, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
     expect(text.replaceAll(/\s+/g, ' ')).toMatch(
-      /Writes were down.*Run it again on an idle machine.*rejects connection.*Fix/,
+      /were down for at least.*Run it again on an idle machine.*rejects connection.*Fix/,
     );
   }
 });

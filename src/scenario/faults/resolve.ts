@@ -107,7 +107,7 @@ async function select(role: Selector, stack: ResolveContext): Promise<StackNode[
     case 'all-dcs':
       return dcsNodes(cluster);
     case 'active-haproxy':
-      return findActiveHaproxy(context);
+      return findActiveProxy(context, 'haproxy');
     case 'vip-holder':
       return (await ofMovingAddress(context)).holders;
     case 'vip-standby':
@@ -118,11 +118,11 @@ async function select(role: Selector, stack: ResolveContext): Promise<StackNode[
   }
 }
 
-/** The HAProxy that clients use: that on the host of the virtual IP, or else the first of their list that runs. */
-async function findActiveHaproxy(context: ResolveContext): Promise<StackNode[]> {
+/** The proxy that clients use: that on the host of the virtual IP, or else the first of their list that runs. */
+async function findActiveProxy(context: ResolveContext, program: StackNode['role']): Promise<StackNode[]> {
   const { cluster, remoteOf } = context;
   const listed = [...routerPrograms(cluster).flatMap(({ nodes }) => nodes), ...cluster.nodes];
-  const proxies = [...new Set(listed)].filter(({ role }) => role === 'haproxy');
+  const proxies = [...new Set(listed)].filter(({ role }) => role === program);
   const { holders } = await ofMovingAddress(context);
   const atAddress = proxies.find((proxy) => holders.some((holder) => sharesHost(holder, proxy, cluster)));
   if (atAddress) return [atAddress];

@@ -130,7 +130,7 @@ expect:
       'x.yaml:5:27: expected at least 20: Patroni runs a shorter ttl as 20 s, with only a line in its log, got 10',
       'x.yaml:5:31: expected a known key, got loopwait: did you mean loopWait or loop_wait?',
       'x.yaml:5:58: expected a time as HAProxy writes it: 500ms, 3s, 60m, got "2min"',
-      'x.yaml:7:11: expected changes, stays or any, got "change": did you mean changes?',
+      'x.yaml:7:11: expected changes, fails-over, stays or any, got "change": did you mean changes?',
       'x.yaml:8:16: expected predicted, promised, none, any or a comparison with a length of time, "< 30s", got "30s"',
       'x.yaml:9:15: expected none, any or a comparison with a length of time, "< 30s", got "30s <"',
       'x.yaml:10:23: expected a count or a comparison with one: 0, "< 10", ">= 1", got "a"',

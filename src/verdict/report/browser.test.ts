@@ -125,7 +125,7 @@ describe.skipIf(lacksChromium())('report.html in a browser', () => {
       }));
       const { page, problems } = await openPage('index', toHtml(indexPage(runs)), { width, scheme });
       expect(await page.locator('[id^=runs] tbody tr').count()).toBe(runs.length);
-      expect(await page.locator('#open a').allTextContents()).toEqual(['aborted', 'fail']);
+      expect(await page.locator('#open a').allTextContents()).toEqual(['fail', 'aborted']);
       await page.locator('[id^=runs] summary').first().click();
       expect(await page.locator('[id^=runs] details p').first().isVisible()).toBe(true);
       expect(await sidewaysPx(page)).toBeLessThanOrEqual(0);

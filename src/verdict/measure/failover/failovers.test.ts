@@ -108,7 +108,7 @@ describe('the failovers of a run', () => {
     const result = judge(TWO_FAILOVERS, builder.events());
     expect(result.failovers[1]).toMatchObject({ leaderBefore: 'patroni2', leaderAfter: null, writeOutageMs: null });
     expect(Object.keys(result.failovers[1]?.milestones ?? {}).sort()).toEqual(['T0', 'T1', 'T2', 'T3']);
-    expect(result.timings.writeOutages).toMatchObject({ count: 2, downAtEnd: true });
+    expect([result.timings.writeOutages?.count, result.outages[0]?.end]).toEqual([2, 'never']);
     expect(tellRun(result)).toMatch(
       /Writes had not come back when the run ended, and were down for at least 33\.0 s\./,
     );

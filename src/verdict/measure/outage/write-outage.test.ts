@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent, Write } from '../../../history/events.js';
+import { upgradeHistory } from '../../../history/upgrade.js';
+import { scenario } from '../../judge/testing/cases.js';
 import { indexFacts } from '../events/facts.js';
 import { longest } from '../../../core/interval.js';
 import {
@@ -250,7 +252,8 @@ describe('the outages of a run with a fault at 5 s', () => {
     const passed = run()
       .add({ ...probe, host: 'patroni1', writer: 10, t: 16_000, outcome: 'indeterminate' })
       .add({ ...probe, host: 'patroni2', writer: 11, t: 13_950, outcome: 'ok', timeline: 2 });
-    expect(firstOnNewTimeline(listFacts(passed), elect(0))).toBeNull();
+    const facts = indexFacts(upgradeHistory(passed.events()), scenario().load);
+    expect(firstOnNewTimeline(facts, elect(0))).toBeNull();
   });
 
   it('give the first failed write of an interval', () => {

@@ -111,6 +111,7 @@ describe('lanes', () => {
       src: 'haproxy',
       proxy,
       backend: 'postgres_rw',
+      port: '5000',
       server: 'n1',
       up: true,
       detail: 'L7OK/200',
