@@ -17,6 +17,8 @@ const REASON = /^(?:could not|invalid (?!record|magic)|unrecognized|syntax error
 const REASON_WITHIN_MS = 1000;
 const TRACEBACK = 'Traceback (most recent call last)';
 export const EXCEPTION = /^(?:\w+\.)*[A-Z]\w+: ./;
+/** The next line of an exception's text, such as the file and line of a syntax error. Source code is indented further. */
+const OF_EXCEPTION = /^ {2}(?!File )\w/;
 /** A traceback through the REST API belongs to a request, such as a health check or our own poll. */
 const IN_REST_API = /^\s+File ".*\/patroni\/api\.py"/;
 const NOISE = [
@@ -42,6 +44,8 @@ interface OpenError {
   pid?: string | undefined;
   awaitsException?: boolean;
   hasException?: boolean;
+  /** While the exception's text can go on: the line since its last part, which counts if an indented one follows. */
+  pending?: string | undefined;
   isWarning?: true;
 }
 
@@ -116,9 +120,13 @@ export class ErrorReader {
     const isOfTraceback = this.isInTraceback && EXCEPTION.test(line);
     this.isInTraceback = line.startsWith('  ') || (this.isInTraceback && !isOfTraceback);
     if (open && IN_REST_API.test(line)) open.parts = [];
+    if (open) continueException(open, line);
     if (open?.awaitsException && EXCEPTION.test(line)) {
       // Of a chain of exceptions, the first is the root cause.
-      if (open.parts.length > 0 && !open.hasException) open.parts.push(line);
+      if (open.parts.length > 0 && !open.hasException) {
+        open.parts.push(line);
+        open.pending = '';
+      }
       open.awaitsException = false;
       open.hasException = true;
     } else if (/^\S/.test(line) && !OF_POLL.test(line) && !isOfTraceback) this.output = { text: line, t: at.t };
@@ -128,7 +136,7 @@ export class ErrorReader {
   private beginTraceback(at: LogPosition): void {
     if (at.t - (this.open.get('patroni')?.at.t ?? at.t) >= REASON_WITHIN_MS) this.close('patroni');
     const open = this.open.get('patroni') ?? { program: 'patroni', parts: [''], at };
-    this.open.set('patroni', { ...open, awaitsException: true });
+    this.open.set('patroni', { ...open, awaitsException: true, pending: undefined });
   }
 
   private close(program: LogEntry['program']): void {
@@ -146,4 +154,12 @@ export class ErrorReader {
     const tag = tagOf(message);
     if (message !== '') this.onError({ ...at, program, message, ...(tag && { tag }), ...(isWarning && { isWarning }) });
   }
+}
+
+function continueException(open: OpenError, line: string): void {
+  if (open.pending === undefined) return;
+  if (OF_EXCEPTION.test(line)) {
+    open.parts.push(open.pending, line);
+    open.pending = '';
+  } else open.pending = open.pending === '' && /^\S/.test(line) ? line : undefined;
 }

@@ -32,6 +32,25 @@ function record(lines: readonly string[]): LogError[] {
 
 it.each([
   ['a new error', [`${PG}FATAL:  a new error`]],
+  [
+    'yaml.scanner.ScannerError: no mapping here: in "/etc/patroni.yml", line 9, column 4',
+    [
+      ...trace('config', 'yaml.scanner.ScannerError: no mapping here'),
+      '  in "/etc/patroni.yml", line 9, column 4',
+      '    password: x',
+    ],
+  ],
+  [
+    'yaml.parser.ParserError: in a block: in "a.yml", line 1: expected its end: in "a.yml", line 9',
+    [
+      ...trace('config', 'yaml.parser.ParserError: in a block'),
+      '  in "a.yml", line 1',
+      'expected its end',
+      '  in "a.yml", line 9',
+      'other output',
+    ],
+  ],
+  [`${'a'.repeat(300)}…${'b'.repeat(96)} end`, [`${PG}FATAL:  ${'a'.repeat(400)}${'b'.repeat(400)} end`]],
   ['a new error', ['FATAL:  XX000: a new error']],
   ['a new error', ['2026-01-01 10:00:00 UTC [42]: [1-1] user=,db= PANIC:  a new error']],
   ['a new error', [`${PATRONI}- ERROR - a new error`]],

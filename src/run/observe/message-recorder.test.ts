@@ -142,7 +142,7 @@ it('makes short, printable messages of any lines', () => {
     fc.string({ unit: 'binary-ascii', size: 'large' }),
   );
   const holds = (lines: string[][]): void => {
-    for (const { message } of record(lines.map((parts) => parts.join('')))) expect(message).toMatch(/^\P{Cc}{1,301}$/u);
+    for (const { message } of record(lines.map((parts) => parts.join('')))) expect(message).toMatch(/^\P{Cc}{1,401}$/u);
   };
   fc.assert(fc.property(fc.array(line), holds), { seed: 1 });
 });

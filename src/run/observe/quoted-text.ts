@@ -23,7 +23,8 @@ const HARMLESS_QUOTES = [
 const UNTIL_QUOTED = new RegExp(`^(?:[^']+|${HARMLESS_QUOTES.join('|')})*`);
 /** How Python names an object in an exception. It would take the room of the reason, which follows it. */
 const PYTHON_OBJECT = /<[\w.]+ object at 0x[\da-f]+>[:,] /g;
-const LONGEST_MESSAGE = 300;
+/** What stays of a long message. Its subject is at the start, and its reason at the end. */
+const KEPT = { start: 300, end: 100 };
 /** Whole messages of systemd and HAProxy that quote only a result of a unit, or the name of a section. */
 const HARMLESS = [
   /^[\w@.-]+\.(?:service|scope|socket): (?:Failed with result|State) '[a-z-]+'(?: timed out)?\.(?: [A-Za-z ]+\.)?$/,
@@ -40,7 +41,7 @@ export function formatMessage(message: string, members: readonly string[] = []):
     .replaceAll(/[\s\p{Cc}]+/gu, ' ')
     .trim();
   const text = cutAtQuote(line, members);
-  return text.length > LONGEST_MESSAGE ? `${text.slice(0, LONGEST_MESSAGE)}…` : text;
+  return text.length > KEPT.start + KEPT.end ? `${text.slice(0, KEPT.start)}…${text.slice(-KEPT.end)}` : text;
 }
 
 /** Cuts a message of PostgreSQL at the first value that it quotes, such as the input that a statement got wrong. */
