@@ -57,7 +57,10 @@ export const LOGGED_SETTINGS: readonly LoggedSetting[] = [
   postgresql('max_replication_slots', /all replication slots are in use/),
   postgresql('max_worker_processes'),
   postgresql('wal_keep_size', /WAL segment \S+ has already been removed/),
-  postgresql('max_slot_wal_keep_size', /invalidating .*slot|to release replication slot|no longer access replication/),
+  postgresql(
+    'max_slot_wal_keep_size',
+    /invalidating .*slot|to release replication slot|no longer access replication|WAL segment \S+ has already been removed/,
+  ),
   postgresql('max_wal_size', /checkpoints are occurring too frequently/),
   postgresql('max_standby_streaming_delay', /conflict with recovery/),
 ];

@@ -48,6 +48,8 @@ export interface FaultTraits {
   keepsDown?: string | undefined;
   /** The most that it does to its target's PostgreSQL, where no effect says so. Otherwise a crash is assumed. */
   toServer?: 'nothing' | 'reload' | 'disconnect' | 'restart' | 'replace';
+  /** The log lines that its injection and its undo write themselves. They say nothing about the cluster. */
+  ownLogLines?: RegExp;
   /** The known hazard that it can bring about: its name in a record of `rules/kinds/`. */
   hazard?: string | undefined;
   /** The failure mode if it hits the leader; null: no rule predicts the outage. */

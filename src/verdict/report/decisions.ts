@@ -25,8 +25,11 @@ const MOST_QUOTES = 3;
 /** The width of the excerpt in a terminal, beside a label. */
 const COLUMNS = 68;
 const LONGEST_MESSAGE = 120;
+const LEAST_CUT = 30;
 /** A long message does without its addresses first. */
 const ADDRESS = /\(host='[^']*', port=\d+\)|(?<=\s)https?:\/\/[^\s/]+| at "[^"]+"(?: \(\S+\))?, port \d+/g;
+/** Then it does without most of a list of numbers, such as the processes that wait for a lock. */
+const NUMBERS = /(?<=\b\d+, )(?:\d+, ){2,}\d+/g;
 
 /** What is new in the logs, for the first screen. `room` is the number of lines that it may take in a terminal. */
 export function decisionsExcerpt(result: RunResult, room?: number): Block {
@@ -91,11 +94,12 @@ function formatExcerptLine(line: ExcerptLine): string {
 
 /** A long error has its subject at the start, and its reason at the end. */
 function shorten(whole: string): string {
-  const message = whole.length > LONGEST_MESSAGE ? whole.replaceAll(ADDRESS, '…') : whole;
+  const message = whole.length > LONGEST_MESSAGE ? whole.replaceAll(ADDRESS, '…').replaceAll(NUMBERS, '…') : whole;
   if (message.length <= LONGEST_MESSAGE) return message;
   const start = message.slice(0, LONGEST_MESSAGE / 2).replace(/ \S*$/, '');
   const end = message.slice(-LONGEST_MESSAGE / 2).replace(/^\S* /, '');
-  return `${start} … ${end}`;
+  // To leave out a few words gains no line.
+  return message.length > LONGEST_MESSAGE + LEAST_CUT ? `${start} … ${end}` : message;
 }
 
 /** "In force: retry_timeout 3 s (db1.yml:10), failsafe_mode off." */

@@ -2,6 +2,10 @@ import { z } from 'zod';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 
+/** It sets four parameters, reloads, and ends the sessions that wait (commits/held-commits.ts). */
+const OWN_LOG_LINES =
+  /^(?:parameter "(?:(?:client|log)_min_messages|synchronous_(?:standby_names|commit))" |received SIGHUP|terminating connection due to administrator|canceling (?:the )?wait for synchronous replication)/;
+
 export const commitAnswerLost = defineFault({
   name: 'commit-answer-lost',
   description: 'Lets the next commit succeed, but ends its session before the client gets the answer.',
@@ -35,6 +39,7 @@ export const commitAnswerLost = defineFault({
     exclusiveKey: null,
     answer: null,
     toServer: 'disconnect',
+    ownLogLines: OWN_LOG_LINES,
     failureMode: notPredicted,
   }),
   problems: ({ target }) => {

@@ -1,6 +1,7 @@
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { FaultOutcome } from '../../../history/events.js';
 import type { Injection } from '../../measure/events/injections.js';
+import { hasSteppedDown } from '../../measure/failover/begun-handover.js';
 import { defineCheck, fail, inconclusive, pass } from '../check.js';
 import { describeFault } from '../../measure/describe-fault.js';
 
@@ -12,7 +13,7 @@ export const answers = defineCheck({
   rank: 140,
   tags: ['ends-run'],
   machineCanExplain: true,
-  judge: ({ injections }) => {
+  judge: ({ injections, facts }) => {
     const asked = injections.flatMap((injection) => {
       const answer = injection.step && traitsOf(injection.step).answer;
       return answer === null ? [] : [{ injection, answer, outcome: outcomeOf(injection, answer.unrecorded) }];
@@ -22,7 +23,11 @@ export const answers = defineCheck({
       ({ injection, answer }) => `${describeFault(injection)} of ${injection.node}: ${answer.expected}`,
     );
     const expected = [...new Set(expectation)].join('; ');
-    const measured = asked.map(({ injection, outcome }) => `${injection.node}: ${outcome ?? 'nothing'}`).join('; ');
+    const hasFailed = ({ beganMs, effective }: Injection): boolean =>
+      effective?.refusedMs !== undefined && hasSteppedDown(facts, { fromMs: beganMs, toMs: effective.refusedMs });
+    const measured = asked
+      .map(({ injection, outcome }) => `${injection.node}: ${hasFailed(injection) ? 'failed' : (outcome ?? 'nothing')}`)
+      .join('; ');
     const ids = asked.flatMap(({ injection }) => injection.effective?.id ?? []);
     for (const { injection, answer, outcome } of asked) {
       if (outcome === answer.expected || (outcome === 'open' && answer.open === 'right')) continue;
@@ -34,7 +39,7 @@ export const answers = defineCheck({
         : fail(
             expected,
             measured,
-            `the ${describeFault(injection)} of ${injection.node} had to be ${answer.expected}, but was ${outcome}: ${proof}`,
+            `the ${describeFault(injection)} of ${injection.node} had to be ${answer.expected}, but ${hasFailed(injection) ? 'began and failed' : `was ${outcome}`}: ${proof}`,
             ids,
           );
     }

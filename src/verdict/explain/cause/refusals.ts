@@ -1,5 +1,6 @@
 import { fingerprintError } from '../../../history/log-error.js';
 import type { Analysis } from '../../measure/analysis.js';
+import { hasSteppedDown } from '../../measure/failover/begun-handover.js';
 import { formatList } from '../../../core/words.js';
 import { listNewLines, RARE } from '../../measure/logs/new-lines.js';
 import type { Facts } from '../../measure/events/facts.js';
@@ -53,11 +54,15 @@ export function explainRefusal(analysis: Analysis): string[] {
   if (refused?.answer === undefined) return [];
   const lines = listNewLines(analysis.facts, { fromMs: refused.fromMs, toMs: refused.toMs + LOGGED_LATE_MS });
   const holder = analysis.facts.leaderKeys.findLast(({ t }) => t <= refused.fromMs)?.holder ?? refused.node;
-  const reasons = lines.filter(
-    ({ node, program, rarity }) => node === holder && program === 'patroni' && rarity > RARE,
-  );
-  const quotes = reasons.slice(0, MOST_REASONS).map(({ message }) => `“${message}”`);
   const answer = refused.isReported ? [] : [`patronictl answered “${refused.answer}”.`];
+  const rare = lines.filter(({ rarity }) => rarity > RARE);
+  if (hasSteppedDown(analysis.facts, refused)) {
+    const error = rare.find(({ level, node }) => level === 'error' && analysis.facts.patroniNodes.includes(node));
+    const logged = error ? ` Meanwhile ${error.node} logged “${error.message}”.` : '';
+    return [...answer, `The switchover failed after Patroni had demoted ${holder}.${logged}`];
+  }
+  const reasons = rare.filter(({ node, program }) => node === holder && program === 'patroni');
+  const quotes = reasons.slice(0, MOST_REASONS).map(({ message }) => `“${message}”`);
   if (quotes.length > 0)
     return [...answer, `Patroni refused the request, after it had logged ${formatList(quotes)} on ${holder}.`];
   return refused.isReported ? [`Patroni refused the request (${refused.answer}).`] : answer;

@@ -57,6 +57,57 @@ describe('a shape', () => {
   ])('tells %s from %s', (one, other) => expect(findShape(one)).not.toBe(findShape(other)));
 });
 
+describe('the quotes of a terminal', () => {
+  const quote = (...events: NewEvent[]): string => listExcerptLines(judgeWith(events)).join('\n');
+  const SESSION = 'postgres_rw postgres_rw/patroni1 1/0/5439 594 cD 20/14/12/12/0 0/0';
+
+  it('have a line of figures, unless a database node tells more', () => {
+    const session = log(AT.killed + 100, SESSION, 'haproxy');
+    expect(quote(log(AT.killed + 9000, SESSION, 'haproxy'))).toContain(SESSION);
+    expect(quote(session, log(AT.killed + 50, 'a slow put', 'etcd1'))).toContain(SESSION);
+    expect(quote(session, log(AT.killed + 50, 'news'))).not.toContain(SESSION);
+  });
+
+  it('keep the holder of a lock, and not those who wait', () => {
+    const queue = Array.from({ length: 12 }, (_, index) => 143 + 3 * index).join(', ');
+    const line = `process 143 still waiting for RowExclusiveLock on relation 16390 of database 16384 after 1000.123 ms: Process holding the lock: 171. Wait queue: ${queue}.`;
+    expect(quote(log(AT.killed + 100, line))).toMatch(
+      /RowExclusiveLock.*Process holding the lock: 171\. Wait queue: 143, …/,
+    );
+  });
+
+  it('leave a restartpoint to the page', () => {
+    expect(quote(log(AT.killed + 50, 'restartpoint starting: time'), log(AT.killed + 900, 'news'))).not.toContain(
+      'restartpoint',
+    );
+  });
+
+  it('lack the lines of our own fault, but not the same line on another node', () => {
+    const step = { fault: 'commit-answer-lost', target: 'patroni2' };
+    const asked = scenario({
+      steps: [{ fault: 'kill', target: 'leader' }, step],
+      expect: { leader: 'changes', writeOutage: '< 1s' },
+    });
+    const stage = (name: string, t: number) => ({
+      kind: 'fault',
+      ...SEEN,
+      ...step,
+      t,
+      injection: 2,
+      step: 1,
+      node: 'patroni2',
+      stage: name,
+    });
+    const line = 'parameter "synchronous_standby_names" changed to "patroni_chaos_none"';
+    const listNodes = (node: string) =>
+      judgeWith(
+        [stage('injecting', AT.killed + 10), log(AT.killed + 100, line, node), stage('effective', AT.killed + 200)],
+        asked,
+      ).decisions?.excerpt?.lines.map((one) => one.node);
+    expect([listNodes('patroni2'), listNodes('patroni3')]).toEqual([[], ['patroni3']]);
+  });
+});
+
 describe('the excerpt', () => {
   it('leaves out a shape that any node logged while the cluster was steady', () => {
     const routine = [log(STEADY_MS, 'took 12 ms', 'patroni3'), log(AT.killed + 100, 'took 900 ms')];

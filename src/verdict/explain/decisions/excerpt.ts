@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../../measure/analysis.js';
 import type { Facts } from '../../measure/events/facts.js';
 import { isPrimary } from '../../measure/failover/leader.js';
@@ -67,6 +68,10 @@ const OF_OTHER_NODE = 0.6;
 const SAME_SOURCE = 0.85;
 /** The weight of a line with more numbers than words, such as a proxy's record of a session. */
 const OF_FIGURES = 0.4;
+/** PostgreSQL logs these every few minutes, which is too seldom for the steady part of a run to have them. */
+const HOUSEKEEPING = /^(?:(?:checkpoint|restartpoint) (?:starting|complete)|recovery restart point)\b/;
+const FAILED_LOOKUP =
+  /failed to resolve host|getaddrinfo|no such host|could not translate host name|Name or service not known/;
 
 /** `cause` has the texts that stand beside the excerpt. */
 export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], cause: string): Excerpt | undefined {
@@ -75,14 +80,18 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
   const [first, last] = [misses[0], misses.at(-1)];
   if (!first || !last) return undefined;
   const time = { fromMs: findStepsTime(facts).fromMs, toMs: last.endMs };
-  const fresh = listNewLines(facts, time);
+  const fresh = listNewLines(facts, time).filter(
+    (line) => !isOfOwnFault(analysis, line) && !isOfOwnDns(analysis, line),
+  );
   const firsts = listBurstStarts(fresh.filter(({ node }) => facts.patroniNodes.includes(node)));
   const candidates = fresh.map((line) => ({
     line,
     score: scoreLine(facts, line, misses) * (firsts.has(line) ? BEGINS_BURST : 1),
   }));
   const isInCause = ({ message }: NewLine): boolean => cause.includes(`${message}”`);
-  const lines = pickLines(dropWeak(candidates, isInCause))
+  const picked = pickLines(dropWeak(candidates, isInCause));
+  const news = listNews(facts, picked, misses);
+  const lines = picked
     .map((line, index): ExcerptLine => {
       const { timesMs: _timesMs, rarity: _rarity, isUsual: _isUsual, ...logged } = line;
       const settings = quoteSettings(analysis, line);
@@ -91,7 +100,7 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
         ...quote,
         ...(settings.length > 0 && { settings }),
         ...(isInCause(line) && { isInCause: true }),
-        ...(isRoutine(facts, line, misses) && { isRoutine: true }),
+        ...(picked.length > 1 && !news.includes(line) && { isRoutine: true }),
       };
     })
     .sort((a, b) => a.fromMs - b.fromMs || a.line - b.line);
@@ -102,6 +111,37 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
       .map(({ node: _node, rank: _rank, settings: _settings, isRoutine: _isRoutine, ...quote }) => quote),
   }));
   return { check: first.check, ...time, ...(first.change && { change: first.change }), nodes, lines };
+}
+
+function isOfOwnFault({ injections }: Analysis, { node, message, fromMs, toMs }: NewLine): boolean {
+  return injections.some(
+    (one) =>
+      one.node === node &&
+      fromMs >= one.beganMs &&
+      toMs <= (one.healed?.t ?? Infinity) + SAME_MOMENT_MS &&
+      one.step &&
+      traitsOf(one.step).ownLogLines?.test(message),
+  );
+}
+
+/** Docker's DNS forgets a container that has ended. The user's nodes are known by their addresses, or in a DNS that does not. */
+function isOfOwnDns({ injections, scenario: { stack } }: Analysis, { message }: NewLine): boolean {
+  if (stack.project || !FAILED_LOOKUP.test(message)) return false;
+  const words = message.split(/[^\w-]+/);
+  return injections.some(({ node, step }) => words.includes(node) && step && traitsOf(step).container !== 'runs');
+}
+
+/** The lines for a terminal. One of figures is hard to read, so it counts only where no database node tells more. */
+function listNews(facts: Facts, lines: readonly NewLine[], misses: readonly Miss[]): NewLine[] {
+  const news = lines.filter((line) => !isRoutine(facts, line, misses));
+  const inWords = news.filter((line) => !isOfFigures(line));
+  if (inWords.some(({ node }) => facts.patroniNodes.includes(node))) return inWords;
+  const isAtChange = ({ fromMs }: NewLine): boolean =>
+    misses
+      .flatMap(({ change, start }) => [change, start])
+      .some((one) => one && Math.abs(fromMs - one.t) <= SAME_MOMENT_MS);
+  const ofFigures = news.filter((line) => isOfFigures(line) && (lines.every(isOfFigures) || isAtChange(line)));
+  return [...inWords, ...ofFigures.slice(0, 1)];
 }
 
 function listBurstStarts(lines: readonly NewLine[]): Set<NewLine> {
@@ -127,7 +167,7 @@ function scoreLine(facts: Facts, line: NewLine, misses: readonly Miss[]): number
 
 /** Patroni's reason for a demotion is news wherever it stands, and so is a line about a limit. */
 function isRoutine(facts: Facts, line: NewLine, misses: readonly Miss[]): boolean {
-  if (isOfFigures(line) || followsFromNoPrimary(facts, line)) return true;
+  if (HOUSEKEEPING.test(line.message) || followsFromNoPrimary(facts, line)) return true;
   const givesReason = line.message.includes(' because ') && misses.some((miss) => tellsOfChange(line, miss));
   return (line.isUsual || answersObserver(facts, line)) && !givesReason && !isAboutSetting(line);
 }

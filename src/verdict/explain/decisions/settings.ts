@@ -29,7 +29,8 @@ export function quoteSettings({ facts, scenario }: Analysis, line: Line): Quoted
       program === 'patroni' ? findPatroniValue(facts, setting, ms) : findParameter(facts, name, { ...line, toMs: ms });
     const value = findValue(line.toMs);
     const at = value === findValue(facts.load.fromMs) ? scenario.filesSay?.settingLines?.[name] : undefined;
-    return value === undefined ? [] : [{ name, value, ...(at && { at }) }];
+    // A limit that is off explains nothing.
+    return value === undefined || value === '-1' ? [] : [{ name, value, ...(at && { at }) }];
   });
 }
 
