@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { readStoredRun } from '../../../scenarios/tests/ordinary/stored.js';
+import { parseScenario } from '../../scenario/file/load.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { frozenLeader, leaderKill, scenario } from '../../verdict/judge/testing/cases.js';
@@ -12,6 +14,12 @@ function judgeAs(name: string, expected: object = {}, history = leaderKill(), ta
   return { ...judge(scenario({}, { ...ALL, ...expected }), history.events()), scenario: name, tags: [tag] };
 }
 
+const formatTable = (results: RunResult[], screen: { width: number; color: boolean }) =>
+  formatPromiseTable(
+    results.map((result) => ({ result, isPrinted: false })),
+    screen,
+  );
+
 const sound = judgeAs('a-sound');
 
 it('has a cell for each promise, and marks only the one that is broken', () => {
@@ -23,7 +31,7 @@ it('has a cell for each promise, and marks only the one that is broken', () => {
     { ...sound, scenario: 'e-never-began', verdict: 'error' as const, cause: 'No engine.', checks: [] },
     judgeAs('a-frozen', { writeOutage: 'any' }, frozenLeader(), 'planted'),
   ];
-  const lines = formatPromiseTable(results, { width: 80, color: false }).split('\n');
+  const lines = formatTable(results, { width: 80, color: false }).split('\n');
   expect(lines.slice(1, 8).join('\n')).toMatchInlineSnapshot(`
     "  fault           writes down  reads down  read-only  split-brain  old leader
       a-sound         ✓ 21.1 s     ✓ none      ✓ yes      ✓ none       ✓ pg_rewind
@@ -40,9 +48,18 @@ it('has a cell for each promise, and marks only the one that is broken', () => {
   ]);
 });
 
+it('stays a table at 80 columns, with outages that lasted until the heal', async () => {
+  const run = readStoredRun('two-synchronous/etcd-quorum-loss');
+  const { scenario: asked } = await parseScenario(run.scenario, 'scenario.yaml', { hasRun: true });
+  const healed = { ...judge(asked, run.events), tags: ['core'] };
+  const results = [healed, judgeAs('leader-network-loss'), judgeAs('frozen', { writeOutage: 'any' }, frozenLeader())];
+  const lines = formatTable(results, { width: 80, color: false }).split('\n');
+  expect(lines[2]).toMatch(/^ {2}etcd-quorum-loss +✗ ≥ 53.2 s +. ≥ [\d.]+ s +✓ yes +✓ none +✓ leads again$/);
+});
+
 it('shows the worst case where a limit was compared with that', () => {
   const outages = sound.outages.map((record) => ({ ...record, worstMs: 25_000 }));
-  expect(formatPromiseTable([{ ...sound, outages }], { width: 80, color: false })).toMatch(/a-sound +✓ 25.0 s /);
+  expect(formatTable([{ ...sound, outages }], { width: 80, color: false })).toMatch(/a-sound +✓ 25.0 s /);
 });
 
 it('says that sessions hung, where the outage of new ones was within the limit', () => {
@@ -50,7 +67,7 @@ it('says that sessions hung, where the outage of new ones was within the limit',
     ...sound.checks.filter(({ name }) => name !== 'hung-sessions'),
     { name: 'hung-sessions', verdict: 'fail' },
   ];
-  expect(formatPromiseTable([{ ...sound, checks }], { width: 80, color: false })).toMatch(/a-sound +✗ hung /);
+  expect(formatTable([{ ...sound, checks }], { width: 80, color: false })).toMatch(/a-sound +✗ hung /);
 });
 
 it('is on the page of several core faults, and not of one', () => {

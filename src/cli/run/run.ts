@@ -1,9 +1,7 @@
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { withExecutor } from '../../commands/campaign/executor.js';
 import { asChaosError, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
-import { clip } from '../../verdict/report/terminal/text.js';
-import { summarizeWrites } from '../../verdict/report/format.js';
 import type { JobOutcome } from '../../run/jobs/job.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { OtherStackError } from '../../run/stack/attach-stack.js';
@@ -19,6 +17,7 @@ import { interruptible } from '../interrupt.js';
 import { exitCodeOf } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log, logWhatFilesSay, progressOf } from './run-progress.js';
+import type { Done } from './print-runs.js';
 import { terminalWidth, useColor } from './screen.js';
 import { summaryOptions } from './summary-options.js';
 import { resolveChoices } from '../../commands/request/choices.js';
@@ -33,11 +32,6 @@ export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selectio
   /** Stdout gets a JSON line for each event that a test waits for, and stderr gets the summary. */
   events?: boolean;
   json: boolean;
-}
-
-interface Done extends JobOutcome {
-  /** Empty if it is not printed, and for a run of a worker. */
-  summary: string;
 }
 
 /**
@@ -65,11 +59,12 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
     directory: resolve(directory),
     report: findReport(resolve(directory)) ?? null,
   }));
-  const index = done.length > 1 ? [`index  ${join(shownPath(options.out), 'index.html')}\n`] : [];
-  const summaries = done.map(({ summary }) => summary).filter((summary) => summary !== '');
-  const services = done.length > 1 ? await formatServiceChecklists(done) : [];
-  const verdicts = await formatVerdicts(done);
-  const summary = () => [...summaries, ...verdicts, ...services, ...index].join('\n');
+  const { out, verbose } = options;
+  const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
+  // Loaded here, so that the stack begins to come up sooner.
+  const { formatRuns } = await import('./print-runs.js');
+  const summary = () =>
+    formatRuns(done, { ...screen, out, verbose, unrun: Math.max(0, selected.length - done.length) });
   // A list where several were asked for, however many of them ran.
   const document = selected.length === 1 ? results[0] : results;
   const ending = endWith({ exitCode: exitCodeOf(done), failure: failure ?? null, document, summary }, options.json);
@@ -104,29 +99,35 @@ async function runSelected(
     const prepared = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
     const jobs = options.events ? prepared.map(adaptToCaller) : prepared;
     if (userStack) await logWhatFilesSay(jobs, beforeRun);
-    const shown = progressOf(jobs, request.execution, options.verbose);
-    const progress = options.events ? addCallerEvents(shown) : shown;
+    const listener = progressOf(jobs, request.execution, options.verbose);
+    const progress = options.events ? addCallerEvents(listener) : listener;
     await executor.runAll(jobs, {
       ...progress,
       onEnd: async (job, outcome) => {
         await progress.onEnd(job, outcome);
         const { events, keptCluster, ...kept } = outcome;
-        const summary = events && !options.json ? await summaryOf({ ...kept, events }, job.file, options) : '';
+        const shown =
+          events && !options.json ? await prepareSummary({ ...kept, events }, job.file, options) : undefined;
         const access = keptCluster ? await describeAccess(keptCluster) : await suggestUp(kept, job, options);
         if (options.json) process.stderr.write(access);
-        done.push({ ...kept, summary: options.json ? '' : summary + access });
+        done.push({ ...kept, shown, access });
         await writeOverview(done, overview);
       },
     });
   });
 }
 
-async function summaryOf(outcome: RunOutcome, file: string, { routes, verbose }: RunCommandOptions): Promise<string> {
+async function prepareSummary(
+  outcome: RunOutcome,
+  file: string,
+  { routes, verbose }: RunCommandOptions,
+): Promise<Done['shown']> {
   const { result, events, directory, failure } = outcome;
-  // Loaded here, so that the stack begins to come up sooner.
-  const { renderSummary, renderBriefSummary } = await import('../../verdict/report/summary.js');
-  const render = verbose ? renderSummary : renderBriefSummary;
-  return render(result, events, { ...(await summaryOptions(result, directory, file, routes)), hint: failure?.hint });
+  return {
+    // Many histories would fill the memory, and a brief result asks only whether its run was aborted.
+    events: verbose ? events : events.filter(({ kind }) => kind === 'aborted'),
+    options: { ...(await summaryOptions(result, directory, file, routes)), hint: failure?.hint },
+  };
 }
 
 /** The command that starts the cluster for a scenario that could not attach; empty after any other run. */
@@ -147,33 +148,4 @@ async function suggestUp(
 async function describeAccess(cluster: NonNullable<RunOutcome['keptCluster']>): Promise<string> {
   const { describeKeptStack } = await import('../machine/up-text.js');
   return describeKeptStack(cluster).catch(() => '\nThe test cluster was kept; `patroni-chaos down` removes it.\n');
-}
-
-/** The runs of `--tag core` end with the table of their promises, and any others with a line each. */
-async function formatVerdicts(outcomes: readonly Done[]): Promise<string[]> {
-  const { isCore } = await import('../../verdict/report/run-index/promises.js');
-  const results = outcomes.map(({ result }) => result);
-  if (results.length < 2 || !results.every(isCore)) return verdictLines(outcomes);
-  const { formatPromiseTable } = await import('./promise-table.js');
-  return [formatPromiseTable(results, { width: terminalWidth(process.stdout), color: useColor(process.stdout) })];
-}
-
-function verdictLines(outcomes: readonly Done[]): string[] {
-  if (outcomes.length < 2 && outcomes.every(({ summary }) => summary !== '')) return [];
-  const longest = Math.max(...outcomes.map(({ result }) => result.scenario.length));
-  const width = terminalWidth(process.stdout);
-  const lines = outcomes.map(({ result }) => {
-    const outage = summarizeWrites(result);
-    const text = `${result.verdict.padEnd(13)} ${result.scenario.padEnd(longest)}  ${outage}`;
-    return clip(result.cause === null ? text : `${text}  ${result.cause}`, width);
-  });
-  return [`${lines.join('\n')}\n`];
-}
-
-/** A table for each service, with a row for each scenario. */
-async function formatServiceChecklists(outcomes: readonly Done[]): Promise<string[]> {
-  const { listServiceChecklists } = await import('../../verdict/report/service-checklist.js');
-  const { toLines } = await import('../../verdict/report/document/terminal.js');
-  const screen = { width: terminalWidth(process.stdout), color: false };
-  return listServiceChecklists(outcomes).map((section) => `${toLines(section, screen).join('\n')}\n`);
 }

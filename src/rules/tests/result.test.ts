@@ -44,6 +44,8 @@ interface Shown {
   screen: string;
   /** The same on one line. */
   text: string;
+  /** The same with all that the report adds. */
+  whole: string;
 }
 
 async function run(folder: string, options?: object, name = 'leader-kill'): Promise<Shown> {
@@ -51,7 +53,9 @@ async function run(folder: string, options?: object, name = 'leader-kill'): Prom
   const result = JSON.parse(JSON.stringify(judged).replaceAll(`${folder}/`, '').replaceAll(folder, '.')) as RunResult;
   const commands = await commandsOf(result, await findScenario(name));
   const screen = formatResult(result, { ...commands, report: 'report.html' }, SCREEN);
-  return { result, screen, text: screen.replaceAll(/\\?\s+/g, ' ').replaceAll('  ', ' ') };
+  const join = (lines: string): string => lines.replaceAll(/\\?\s+/g, ' ').replaceAll('  ', ' ');
+  const whole = formatResult(result, { ...commands, report: 'report.html', isWhole: true }, SCREEN);
+  return { result, screen, text: join(screen), whole: join(whole) };
 }
 
 const countLines = (screen: string): number => screen.trimEnd().split('\n').length;
@@ -383,21 +387,25 @@ describe('what a run has not tested', () => {
   it('has a weakness in another failure only if that misses a limit of the user', async () => {
     const folder = write(drop('failsafe_mode'));
     expect((await run(folder, { rpoMs: 0 })).result.notTested).toBeUndefined();
-    expect((await run(folder)).text).toMatch(
+    const { text, whole } = await run(folder);
+    expect(text).toMatch(
+      /Not tested Other failures would miss your limits \(.+\): patroni-chaos audit \. --rto 45s --rpo 0 Report/,
+    );
+    expect(whole).toMatch(
       /^PASS .*Not tested failsafe_mode is off.* stay down until .* misses your RTO.* To see it patroni-chaos run etcd-quorum-loss /,
     );
   });
 
   it('gives the size of a hang, its fix and the command that tests it', async () => {
-    const { text } = await run(write(replace(' on-marked-down shutdown-sessions', '')));
+    const { whole: text } = await run(write(replace(' on-marked-down shutdown-sessions', '')));
     expect(text).toMatch(/^PASS .*Not tested .*until timeout server, 30 min.* Fix .*shutdown-sessions.* Cost /);
     expect(text).toContain('To see it patroni-chaos run leader-network-loss --config . --rto 45s --rpo 0 ');
   });
 
   it('says that an RPO of 0 holds for one failure only, without strict mode', async () => {
     const folder = write(drop('strict'));
-    expect((await run(folder)).text).toMatch(/^PASS .*Not tested .*an RPO of 0 holds for one failure only/);
-    expect((await run(folder, { rtoMs: 45_000 })).text).not.toContain('one failure only');
+    expect((await run(folder)).whole).toMatch(/^PASS .*Not tested .*an RPO of 0 holds for one failure only/);
+    expect((await run(folder, { rtoMs: 45_000 })).whole).not.toContain('one failure only');
   });
 
   it('is not what the run has just shown', async () => {

@@ -5,6 +5,7 @@ import { roleChanges } from '../../history/site.js';
 import { describeHeldShutdown, shutdownsOf, type HeldShutdown } from '../measure/failover/held-shutdown.js';
 import { describeHoldups, holdupsOfElection } from '../measure/failover/holdups.js';
 import { longestPhase } from '../measure/failover/phases.js';
+import { AWAITS_OLD_LEADER } from '../model/strict-mode.js';
 import type { FailureMode } from '../model/predictions.js';
 import { RETRIES_IN_TTL } from '../hazards/promises.js';
 import type { Analysis } from '../measure/analysis.js';
@@ -36,9 +37,9 @@ export function dominantPhase(analysis: Explained): Timings['dominant'] {
 function unseenRouting({ milestones: { T0, T6, T7, T8 }, predictions }: Explained): Timings['dominant'] {
   if (!T0 || !T6 || T7 || !T8 || T8.atMs - T6.atMs <= (T8.atMs - T0.atMs) / 2) return null;
   const share = `${formatDuration(T8.atMs - T6.atMs)} of the ${formatDuration(T8.atMs - T0.atMs)}`;
-  const rules = predictions
-    ? `routing takes ${predictions.phases.routing.rule}; the client ${predictions.phases.client.rule}`
-    : '';
+  const rules = describeBound(
+    predictions ? predictions.phases.routing.maxMs + predictions.phases.client.maxMs : undefined,
+  );
   const text = `${share} from the fault to the first write came after the promotion. When the route led to the new leader was not seen`;
   return { phase: 'routing', sentence: withRule(text, rules) };
 }
@@ -51,7 +52,7 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
   const bound = phase === 'rejoin' ? undefined : predictions?.phases[phase];
   const measured = phases[phase];
   const isLonger = bound !== undefined && measured !== undefined && asLongAs(measured) > bound.maxMs;
-  const rule = isLonger ? `the settings explain ${formatDuration(bound.maxMs)} of that` : (bound?.rule ?? '');
+  const rule = isLonger ? `the settings explain ${formatDuration(bound.maxMs)} of that` : describeBound(bound?.maxMs);
   switch (phase) {
     case 'detection': {
       const waited = 'waited for the leader key to go';
@@ -72,7 +73,10 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
     case 'routing':
       return withRule(`elapsed until ${routerModelOf(facts.config).title} ${describeRouting(analysis)}`, rule);
     default:
-      return withRule("elapsed until a client's write was acknowledged", rule);
+      return withRule(
+        "elapsed until a client's write was acknowledged",
+        predictions?.awaitsOldLeader ? AWAITS_OLD_LEADER : rule,
+      );
   }
 }
 
@@ -172,6 +176,11 @@ function describeTtl(
   if (ttlMs <= leastMs) return `${now} A shorter ttl needs a shorter loop_wait or retry_timeout.`;
   const less = `expect about ${(ttlMs - leastMs) / 1000} s less`;
   return `${now} With ttl ${leastMs / 1000} s, the least for this loop_wait and retry_timeout, ${less}.`;
+}
+
+/** The chart of the phases has the formula. */
+function describeBound(maxMs: number | undefined): string {
+  return maxMs === undefined ? '' : `with these settings, that takes up to ${formatDuration(maxMs)}`;
 }
 
 function withRule(text: string, rule: string): string {

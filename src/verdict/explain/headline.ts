@@ -131,16 +131,22 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
   // The reason of that check has it.
   const hung =
     unanswered && findCheck(checks, 'never-answered')?.verdict === 'fail' ? { usual: unanswered } : unanswered;
+  const allowedLoss = verdict === 'pass' ? describeAllowedLoss(analysis) : '';
+  // Without a loss it warns of other failures, as "Not tested" does.
+  const isUntested =
+    analysis.ledger.lost.length === 0 && analysis.scenario.filesSay?.untested?.some(({ risk }) => risk);
   const happened = [
-    describeLongerHold(analysis),
+    verdict === 'pass' ? { usual: describeLongerHold(analysis) } : describeLongerHold(analysis),
     describeBriefHeal(analysis),
     { usual: sentence(describeLoss(analysis)) },
+    isUntested ? { usual: allowedLoss } : allowedLoss,
     { usual: describeWorstService(analysis.clients) },
     ...listServiceNotes(analysis.clients),
     describeHarmlessCut(analysis.harmlessCut),
     stalled?.text,
     // The cause of a missed `write-outage` has them.
-    holdups !== '' && (findCheck(checks, 'write-outage')?.verdict === 'fail' ? { usual: meanwhile } : meanwhile),
+    holdups !== '' &&
+      (verdict === 'pass' || findCheck(checks, 'write-outage')?.verdict === 'fail' ? { usual: meanwhile } : meanwhile),
     held && describeHeldShutdown(held),
     describeSlowWork(analysis),
     describeAwaitedRewind(analysis),
@@ -154,7 +160,6 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     { usual: describeUncheckedData(analysis.clients) },
     describeCancelled(analysis.cancelled),
     describeOwnProxy(facts, analysis.leadership.causedBy, analysis.ledger.lost),
-    verdict === 'pass' && describeAllowedLoss(analysis),
     verdict === 'pass' && describeEarlyMisroutes(analysis),
     describeDamage(analysis),
     describeSites(analysis),

@@ -13,6 +13,8 @@ export interface NotTested {
   at?: string[] | undefined;
   /** It misses one of the user's limits in another failure. */
   risk?: FileRemark['risk'];
+  /** With `risk`: the command that tests all such failures. */
+  audit?: string | undefined;
 }
 
 /** Lists what the run itself knows to lie beyond its worst case. */

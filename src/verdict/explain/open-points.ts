@@ -3,6 +3,7 @@ import type { Analysis } from '../measure/analysis.js';
 import { sentence } from '../../core/words.js';
 import { canTurnPass, listRulings } from '../checks/kinds/configuration.js';
 import { findCheck } from '../checks/index.js';
+import { formatAuditCommand } from './audit-command.js';
 import type { Cause } from './explain-cause.js';
 import type { NotTested } from './not-tested.js';
 import { spansHeal } from '../measure/outage/endless.js';
@@ -52,16 +53,23 @@ export function listOpenPoints(
   const lastedUntilHeal = analysis.outage.all.some((one) => spansHeal(one, analysis));
   const seen = remarks.filter(({ isExpected }) => isExpected && lastedUntilHeal);
   const notTested = remarks.filter((one) => !seen.includes(one));
+  const audit = formatAuditCommand(analysis.scenario);
   return {
     ...(questions.length > 0 && (hasFailed ? { laterQuestions: questions } : { questions })),
-    ...(seen.length > 0 && { seen: seen.map(toNotTested) }),
-    ...(notTested.length > 0 && { notTested: notTested.map(toNotTested) }),
+    ...(seen.length > 0 && { seen: seen.map((one) => toNotTested(one)) }),
+    ...(notTested.length > 0 && { notTested: notTested.map((one) => toNotTested(one, audit)) }),
     ...(accepted.length > 0 && { accepted }),
   };
 }
 
-function toNotTested({ text, detail, at, risk }: FileRemark): NotTested {
-  return { text, ...(detail && { detail }), ...(at?.length && { at }), ...(risk && { risk }) };
+function toNotTested({ text, detail, at, risk }: FileRemark, audit?: string): NotTested {
+  return {
+    text,
+    ...(detail && { detail }),
+    ...(at?.length && { at }),
+    ...(risk && { risk }),
+    ...(risk && audit && { audit }),
+  };
 }
 
 /** The doubt of an older run has only its two sentences. */

@@ -261,12 +261,13 @@ function misroutesResult({ misroutes }: Analysis): RunResult['misroutes'] {
 }
 
 function rejoinResult(analysis: Analysis): RunResult['rejoin'] {
-  const { node, means, ms, shutdownMs, obstacle, evidence, hadDiverged, lacksInfoLines, followsArchive } =
+  const { node, means, ms, since, shutdownMs, obstacle, evidence, hadDiverged, lacksInfoLines, followsArchive } =
     analysis.rejoin;
   return {
     node,
     means,
     ms,
+    ...(since && { since }),
     ...(shutdownMs === undefined ? {} : { shutdownMs }),
     ...(hadDiverged && { hadDiverged }),
     ...(lacksInfoLines && { lacksInfoLines }),

@@ -209,6 +209,8 @@ export interface Rejoin {
   followsArchive?: true;
   /** From the heal (for an operation: from its call) until it streams again, in ms; null: it did not come back. */
   ms: number | null;
+  /** What `ms` counts from. Absent in older runs, and for a member that kept its stream. */
+  since?: 'heal' | 'call' | 'fault' | 'leaving';
   /** How much of `ms` its PostgreSQL needed to end a shutdown from before the heal. Absent: there was none. */
   shutdownMs?: number;
   /** Why it did not come back, as a clause. Absent where it did, where nothing tells, and in older runs. */

@@ -15,5 +15,5 @@ it.each([
 it('a run without a proxy speaks of none', () => {
   const result = { ...failingRun().result, route: route('libpq') };
   expect(renderMarkdown(result, [])).toContain('| of these through libpq | 3 |');
-  expect(staleCell(result).note).toBe('3 through libpq');
+  expect(staleCell(result).note).toBe('of which 3 went through libpq');
 });

@@ -119,6 +119,17 @@ export function leadsAgain({ rejoin, leader }: RunResult): boolean {
   return rejoin.node !== null && rejoin.ms === null && rejoin.node === leader.after;
 }
 
+/** Whether the node that led before leads at the end on a later timeline, so it was a replica in between. */
+export function wasPromotedAgain({ leader }: RunResult): boolean {
+  const { before, after, timelineBefore, timelineAfter } = leader;
+  return before === after && timelineBefore !== null && timelineAfter !== null && timelineBefore !== timelineAfter;
+}
+
+/** Whether the scenario plants a bug, and has failed as it should. */
+export function isFoundBug({ tags, verdict }: RunResult): boolean {
+  return tags.includes('planted') && verdict === 'fail';
+}
+
 /** What brought the member back: "pg_rewind". */
 export function describeMeans({ means, hadDiverged }: RunResult['rejoin']): string {
   return hadDiverged ? 'pg_rewind or base backup' : REJOIN_LABELS[means];

@@ -3,20 +3,22 @@ import type { BugOfRun } from '../explain/known-bugs.js';
 import type { RunResult } from '../explain/run-result.js';
 import { coded, type Section } from './document/model.js';
 
-type Result = Pick<RunResult, 'knownBugs'>;
+type Result = Pick<RunResult, 'knownBugs' | 'stackFile' | 'projectOptions'>;
 
 function isTelling({ isShown, mayExplain }: BugOfRun): boolean {
   return isShown || mayExplain.length > 0;
 }
 
 /** The bugs that the run has shown, or that may explain its failure; a paragraph each. */
-export function tellingBugs({ knownBugs }: Result): string[] {
+export function tellingBugs({ knownBugs, stackFile, projectOptions }: Result): string[] {
+  // A copy of the user's cluster may run other releases than that cluster.
+  const where = stackFile !== undefined && projectOptions === undefined ? 'In the test cluster, ' : '';
   return knownBugs
     .filter(isTelling)
     .map(({ isShown, mayExplain, text, remedy }) =>
       isShown
-        ? `${text} ${remedy}`
-        : `${text} It fits the faults and the failure of ${formatList(mayExplain)}, which is not proof. ${remedy}`,
+        ? `${where}${text} ${remedy}`
+        : `${where}${text} It fits the faults and the failure of ${formatList(mayExplain)}, which is not proof. ${remedy}`,
     );
 }
 

@@ -22,7 +22,8 @@ export function listLimits({ checks, verdict }: RunResult): Check[] {
 export function checksSection(result: RunResult, shown: Shown): Section {
   const blocks = {
     limits: toRows(
-      result.checks.filter(({ name }) => name !== 'assertions'),
+      // A user's test counts its own assertions only if one of them fails.
+      result.checks.filter(({ name, verdict }) => name !== 'assertions' || verdict === 'fail'),
       result,
       shown,
     ),

@@ -12,7 +12,16 @@ import { toMarkdown } from './document/markdown.js';
 import { coded, foldOnPage, onPage, partsOf, soft, strong, numbers } from './document/model.js';
 import type { Block, Document, Section, Span, Text } from './document/model.js';
 import { collectEvidence, evidenceSection, type Shown } from './evidence.js';
-import { duration, formatProfile, formatVersions, omitUnproven, VERDICT_LABELS, CHECK_MARK, moment } from './format.js';
+import {
+  duration,
+  formatProfile,
+  formatVersions,
+  isFoundBug,
+  omitUnproven,
+  VERDICT_LABELS,
+  CHECK_MARK,
+  moment,
+} from './format.js';
 import { omitModel } from './omit-model.js';
 import { Markup } from './html/escape.js';
 import { operations } from './html/operations.js';
@@ -77,15 +86,16 @@ export function describeRun(
 ): RunDocument {
   const { reproduce } = context;
   const isMeasured = wasMeasured(judged, events);
-  const { headline, groups } = drawResult(judged, context, isMeasured);
+  const { headline, groups } = drawResult(isFoundBug(judged) ? omitFixes(judged) : judged, context, isMeasured);
   const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
   const result = isMeasured ? omitModel(relevant) : omitUnproven(relevant);
   const run = { result, events, beside, isMeasured, shown: collectEvidence(result, events) };
   const { verdict, scenario, title, reference } = result;
   const isRepeatable = reproduce !== undefined && !result.testErrors && !result.isApplicationTest;
+  const label = isFoundBug(result) ? 'FOUND' : VERDICT_LABELS[verdict];
   return {
-    title: `${VERDICT_LABELS[verdict]} ${scenario}`,
-    verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
+    title: `${label} ${scenario}`,
+    verdict: { label, tone: isFoundBug(result) ? 'pass' : verdict },
     subject: [strong(scenario), ' ', soft(reference === null ? title : `${title} (${reference})`)],
     headline,
     notes: [
@@ -99,6 +109,11 @@ export function describeRun(
       ...listSections(run),
     ],
   };
+}
+
+/** A bug that was planted needs no fix. */
+function omitFixes(result: RunResult): RunResult {
+  return { ...result, ...(result.causes && { causes: result.causes.map((one) => ({ ...one, fixes: [] })) }) };
 }
 
 /** Whether the run got far enough for its figures to mean something. */
@@ -195,8 +210,8 @@ function listSections(run: Run): Block[] {
     ];
   return [
     clientsSection(result, events),
-    isQuoted && excerpt,
     faults,
+    isQuoted && excerpt,
     differences,
     {
       id: 'cluster',

@@ -51,7 +51,7 @@ export function renderSummary(result: RunResult, events: readonly HistoryEvent[]
     ['Next', typeof next === 'string' && command(next)],
   ] as const;
   return joinGroups([
-    [formatResult(result, options, screen, wasMeasured(result, events)).trimEnd()],
+    [formatResult(result, { ...options, isWhole: true }, screen, wasMeasured(result, events)).trimEnd()],
     ...describeRun(result, events).blocks.map((block) => toLines(block, screen)),
     toLines({ rows }, screen),
   ]);

@@ -18,6 +18,8 @@ export interface ToldWrites extends Told {
   worst: { text?: string; isDeciding?: boolean };
   /** The number and the sum of several outages. */
   further: string | false;
+  /** It lasted until the heal, which the scenario's own limit allows for. The sentence then leaves that limit out. */
+  isAllowed: boolean;
 }
 
 const UNTIL_HEAL = 'did not come back until patroni-chaos healed the fault';
@@ -53,11 +55,14 @@ export function tellWrites(result: RunResult): ToldWrites | undefined {
     ? { text: 'at worst without end', isDeciding: true }
     : describeWorstCase(lengthMs, findLoadWorstCase(result)?.outageMs, limitMs);
   const busy = timings.isMachineBusy && count > 0 ? ' on a busy machine' : '';
-  const limit = describeLimit(limitMs, limitMs === userOptions?.rtoMs);
+  const isUsers = limitMs === userOptions?.rtoMs;
+  const isAllowed = Boolean(end) && hasPassed && limitMs !== undefined && !isUsers;
+  const limit = isAllowed ? '' : describeLimit(limitMs, isUsers);
   return {
     sentence: `Writes ${happened}${busy}${worst.isDeciding ? `, and ${worst.text}` : ''}.${limit}`,
     measured: measured + busy,
     worst,
+    isAllowed,
     further: hasOthers && `${count} outages${isOfAll ? '' : `, ${bound}${formatDuration(totalMs)} in all`}`,
   };
 }

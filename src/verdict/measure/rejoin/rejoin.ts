@@ -155,9 +155,16 @@ function recoveryOf(facts: Facts, fault: Injection, leadership: Leadership): Rec
     ...meansOf(facts, node, { fromMs: injection.beganMs, toMs: streaming.atMs }, fromMs),
     ...(restoring && { followsArchive: true }),
     ms: Math.max(0, streaming.atMs - (leftMs === null ? healedMs : injection.command ? leftMs : injection.beganMs)),
+    since: leftMs === null ? 'heal' : nameStart(injection),
     ...(leftMs === null ? endOfShutdown(facts, node, healedMs, streaming.atMs) : {}),
     streaming,
   };
+}
+
+/** What the recovery of a node that returns by itself counts from. */
+function nameStart({ command, operation }: Injection): NonNullable<Rejoin['since']> {
+  if (command) return 'leaving';
+  return operation === undefined ? 'fault' : 'call';
 }
 
 const probesOf = (facts: Facts, node: string): readonly Probe[] => facts.probesByNode.get(node) ?? [];

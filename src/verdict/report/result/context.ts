@@ -1,3 +1,4 @@
+import type { Remark } from './remarks.js';
 import type { Room } from './room.js';
 
 /** What a result shows beside the run's own data: it depends on who reads it, and where. */
@@ -12,6 +13,10 @@ export interface ResultContext {
   packageFolder?: string | undefined;
   /** What to do about an error that has ended the run. */
   hint?: string | undefined;
+  /** A terminal shows all remarks too, and not only the report. */
+  isWhole?: boolean;
+  /** Whether the screen has this remark elsewhere, for several runs together. */
+  isShared?: (remark: Remark) => boolean;
   /** Without it, the result is drawn in full. */
   room?: Room;
 }

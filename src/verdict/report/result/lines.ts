@@ -60,7 +60,10 @@ export function linkManual(text: string, { packageFolder }: ResultContext): Bloc
 
 /** The first few of a list. The report has all. */
 export function shorten(name: string, texts: readonly string[], most: number, inFull = texts): Row {
-  const [, short] = label(name, ...texts.slice(0, texts.length > most + 1 ? most : undefined));
-  const more = texts.length > most + 1 && `The report has ${texts.length - most} more.`;
-  return [name, [onScreen([short, more]), inReport(label(name, ...inFull)[1])]];
+  const more = texts.length > most ? ' The report has more.' : '';
+  const [, short] = label(
+    name,
+    ...texts.slice(0, most).map((text, index) => (index === most - 1 ? text + more : text)),
+  );
+  return [name, [onScreen(short), inReport(label(name, ...inFull)[1])]];
 }

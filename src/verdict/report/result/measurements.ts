@@ -3,7 +3,7 @@ import type { RunResult } from '../../explain/run-result.js';
 import { isDoubt, tellingCheck } from '../../checks/verdict.js';
 import type { Measurement } from '../document/model.js';
 import { count, describeDual, describeMeans, duration, formatLeaders, formatReadOutage } from '../format.js';
-import { formatCount, isLedgerOpen, leadsAgain, sawTooLittle } from '../format.js';
+import { formatCount, isLedgerOpen, leadsAgain, sawTooLittle, wasPromotedAgain } from '../format.js';
 import { isLimit, listNodeQuotes } from '../limits.js';
 import { describeRoute } from '../../measure/routes/describe-route.js';
 import { describeErased } from '../../measure/writes/erased-writes.js';
@@ -15,6 +15,7 @@ import type { Check } from '../../checks/result.js';
 const MOST_ROWS = 6;
 const MOST_FURTHER = 3;
 const OLD_LEADER = 'old leader';
+const SINCE = { heal: 'the heal', call: 'the request', leaving: 'it left', fault: 'the fault' };
 
 /** The main measurements with their limits, and each check that has kept the run from passing. */
 export function listMeasurements(result: RunResult, headline: Headline): Measurement[] {
@@ -125,11 +126,12 @@ function listMissed(
   );
 }
 
-/** What the nodes logged stands under the cause. */
+/** What the nodes logged, or Patroni answered, stands under the cause. */
 function dropQuotes(reason: string, result: RunResult): string {
-  return listNodeQuotes(result)
-    .reduce((rest, quote) => rest.replace(quote, ''), reason)
-    .trim();
+  const answers = result.faults.flatMap(({ proof }) =>
+    proof && result.cause?.includes(`(${proof})`) ? `: ${proof}` : [],
+  );
+  return [...listNodeQuotes(result), ...answers].reduce((rest, quote) => rest.replace(quote, ''), reason).trim();
 }
 
 function toRow(check: Check): Measurement {
@@ -152,7 +154,10 @@ function measureLoss(result: RunResult): Measurement | undefined {
   const row = judgeBy(result, 'lost-writes');
   if (isLedgerOpen(result)) return { ...row, text: 'unknown', limit: undefined };
   const isPlain = lost === 0 && (result.userOptions?.rpoMs === undefined || result.userOptions.rpoMs === 0);
-  const limit = isPlain ? result.userOptions?.rpoMs === 0 && 'limit 0' : row.limit;
+  // The first note of a pass says what allows the loss.
+  const isInNote =
+    lost > 0 && result.verdict === 'pass' && result.userOptions !== undefined && result.userOptions.rpoMs === undefined;
+  const limit = isPlain ? result.userOptions?.rpoMs === 0 && 'limit 0' : !isInNote && row.limit;
   const text = `${count(lost)} of ${count(acknowledged)}`;
   if (!erased) return { ...row, text, limit: limit || undefined };
   // The check counts only the writes through routes, so its tick would seem to excuse a split-brain's.
@@ -171,7 +176,7 @@ function measureSplitBrain(result: RunResult): Measurement | undefined {
   if (splitBrain.staleWrites > 0)
     return { ...row, text: `${formatCount(splitBrain.staleWrites, 'stale write')}, ${describeDual(splitBrain)}` };
   if (writes.acknowledged === 0 || !checks.some(({ name }) => hasTag(name, 'split-brain'))) return undefined;
-  const none = splitBrain.provokedWrites ? 'none; only our own probes reached the node that the test promoted' : 'none';
+  const none = splitBrain.provokedWrites ? 'none; only our own probes reached the promoted replica' : 'none';
   return { ...row, text: sawTooLittle(result) ? 'unknown' : none, limit: undefined };
 }
 
@@ -190,7 +195,8 @@ function measureLeader(result: RunResult): Measurement | undefined {
   const { leader, failovers } = result;
   if (leader.before === null && leader.after === null) return undefined;
   const hasStayed = leader.before === leader.after && failovers.length === 0;
-  const text = leader.after === null ? 'none at the end' : hasStayed ? `${leader.after} stayed` : formatLeaders(result);
+  const same = `${leader.after} ${wasPromotedAgain(result) ? 'leads again, on a new timeline' : 'stayed'}`;
+  const text = leader.after === null ? 'none at the end' : hasStayed ? same : formatLeaders(result);
   return { ...judgeBy(result, 'leader'), text, limit: undefined };
 }
 
@@ -204,6 +210,7 @@ function measureRejoin(result: RunResult): Measurement | undefined {
     return { ...row, text: rejoin.means === 'unknown' ? 'unknown' : `not back${why}` };
   }
   if (rejoin.means === 'none') return { ...row, text: `kept its stream, and caught up in ${duration(rejoin.ms)}` };
-  const means = rejoin.means === 'restart' && !rejoin.hadDiverged ? 'without a rewind' : `by ${describeMeans(rejoin)}`;
-  return { ...row, text: `back in ${duration(rejoin.ms)}, ${means}` };
+  const means = rejoin.means === 'restart' && !rejoin.hadDiverged ? 'no rewind' : `by ${describeMeans(rejoin)}`;
+  const back = rejoin.since ? `${duration(rejoin.ms)} after ${SINCE[rejoin.since]}` : `in ${duration(rejoin.ms)}`;
+  return { ...row, text: `back ${back}, ${means}` };
 }

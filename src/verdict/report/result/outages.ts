@@ -18,19 +18,22 @@ export interface ToldOutage {
 export function tellWriteOutage(result: RunResult): ToldOutage | undefined {
   const told = tellWrites(result);
   if (!told) return undefined;
-  const { measured, worst, further } = told;
+  const { measured, worst, further, isAllowed } = told;
   const check = findCheck(result.checks, 'write-outage');
   const limitMs = result.limitsMs?.writeOutage;
   const verdict = check?.expected === 'any' && check.verdict === 'pass' ? undefined : check?.verdict;
   const expected = limitMs === undefined && verdict ? `expected ${check?.expected}` : undefined;
   const name = 'write outage';
-  const remarks = [!worst.isDeciding && worst.text, further, describeHazard(check)];
+  const calculated = worst.text && `${worst.text}, calculated from the timers`;
+  const ofHeading = worst.isDeciding && verdict === 'fail' && 'over the limit at worst, calculated from the timers';
+  const allowed = isAllowed && `the scenario expects this, and allows ${formatBound(limitMs ?? 0)} in all`;
+  const remarks = [worst.isDeciding ? ofHeading : calculated, allowed, further, describeHazard(check)];
   return {
     rest: { name, verdict, text: [...remarks, expected].filter(Boolean).join('; ') || describeVerdict(verdict) },
     row: {
       name,
       verdict,
-      text: [measured, worst.text, further, describeHazard(check)].filter(Boolean).join('; '),
+      text: [measured, calculated, further, describeHazard(check)].filter(Boolean).join('; '),
       limit: limitMs === undefined ? expected : `limit ${formatBound(limitMs)}`,
     },
   };

@@ -1,65 +1,109 @@
 import { modelOf } from '../../../cluster/components/router-models.js';
+import { grouped } from '../../../core/grouped.js';
+import { plural } from '../../../core/units.js';
+import { formatList } from '../../../core/words.js';
 import { ADDED_ROUTE, hasAddedProxy } from '../../../scenario/file/added-proxy.js';
 import type { Acceptance } from '../../../scenario/file/files-say.js';
 import type { NotTested } from '../../explain/not-tested.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { describeDeadCommands } from '../dead-commands.js';
-import type { Row } from '../document/model.js';
+import type { Block, Row } from '../document/model.js';
 import { tellingBugs } from '../known-bugs.js';
 import { describeUntried } from '../placement.js';
 import { describeRetractedRun } from '../retracted.js';
+import { columns, oneLine, wrap } from '../terminal/text.js';
 import type { ResultContext } from './context.js';
 import { listFixRows } from './fixes.js';
-import { addLines, command, label, linkManual, shorten } from './lines.js';
+import { addLines, command, inReport, label, linkManual, onScreen, shorten } from './lines.js';
+import { FULL_ROOM } from './room.js';
 
-const MOST_REMARKS = 3;
+/** One thing that qualifies a verdict: where the load went, what was assumed, or what the run did not try. */
+export interface Remark extends Omit<NotTested, 'text'> {
+  name: string;
+  text: string;
+}
+
+type Scope = Pick<RunResult, 'accepted' | 'notTested'>;
+
 const DIRECT = 'The load connected directly to the members.';
 
-/** What qualifies the verdict: where the load went, what was assumed, and what the run did not try. */
-export function listRemarkRows(result: RunResult, context: ResultContext): Row[] {
-  const { notes = [], differences = [], seen = [], placement, hazard, restart, act } = result;
+/** The remarks of a result, in the order in which it shows them. */
+export function listRemarks(result: RunResult): Remark[] {
+  const { notes = [], differences = [], seen = [], notTested = [], placement, hazard, restart, act } = result;
   const untried = placement ? describeUntried(placement) : [];
+  const versions = [result.unsupportedVersions, result.untestedVersions];
   return [
-    // Never shortened: the user has to act on each.
-    label('Changed', ...differences.map(({ text }) => text)),
-    label('Warning', result.harnessVersion !== undefined && describeRetractedRun(result)),
-    label('On call', result.verdict !== 'pass' && !result.isApplicationTest && act),
-    ['Known bug', tellingBugs(result).map((text) => linkManual(text, context))],
-    ['Hazard', hazard ? linkManual(hazard, context) : false],
-    shorten(
-      'Note',
-      [
-        ...describeDeadCommands(result),
-        ...notes,
-        ...[restart?.text, result.unsupportedVersions, result.untestedVersions].flatMap((text) => text ?? []),
-      ],
-      MOST_REMARKS,
-    ),
-    label('Seen', ...seen.map(({ text, detail = text, at }) => addLines(detail, at))),
-    label('Route', describeRoute(result)),
-    ...listScopeRows({ ...result, notTested: [...(result.notTested ?? []), ...untried.map((text) => ({ text }))] }),
+    ...nameTexts('Changed', ...differences.map(({ text }) => text)),
+    ...nameTexts('Warning', result.harnessVersion !== undefined && describeRetractedRun(result)),
+    ...nameTexts('On call', result.verdict !== 'pass' && !result.isApplicationTest && act),
+    ...nameTexts('Known bug', ...tellingBugs(result)),
+    ...nameTexts('Hazard', hazard),
+    // What a verdict assumes comes first, since a screen may have room for only one note.
+    ...nameTexts('Note', ...describeDeadCommands(result), restart?.text, ...versions, ...notes),
+    ...nameTexts('Seen', ...seen.map(({ text, detail = text, at }) => addLines(detail, at))),
+    ...nameTexts('Route', describeRoute(result)),
+    ...listScope({ ...result, notTested: [...notTested, ...untried.map((text) => ({ text }))] }),
+  ];
+}
+
+/** The rows of remarks. A terminal shows the first few notes, and the report has all. */
+export function drawRemarks(remarks: readonly Remark[], context: ResultContext): Row[] {
+  const { room = FULL_ROOM, isWhole } = context;
+  const risks = remarks.filter(({ risk }) => risk);
+  const plain = grouped(
+    remarks.filter(({ risk }) => !risk),
+    ({ name }) => name,
+  );
+  const rows = [...plain].map(([name, same]): Row => {
+    const texts = same.map(({ text, at }) => addLines(text, at));
+    const inFull = same.map(({ text, detail = text, at }) => addLines(detail, at));
+    if (name === 'Known bug' || name === 'Hazard') return [name, texts.map((text) => linkManual(text, context))];
+    if (isWhole || (name !== 'Note' && name !== 'Not tested')) return label(name, ...inFull);
+    return shorten(name, texts, name === 'Note' ? room.notes : FULL_ROOM.notes, inFull);
+  });
+  const inFull = risks.flatMap(listRiskRows);
+  if (isWhole || risks.length === 0) return [...rows, ...inFull];
+  return [
+    ...rows,
+    ['Not tested', onScreen(summarizeRisks(risks))],
+    ...inFull.map(([name, value]): Row => [name, inReport(value)]),
   ];
 }
 
 /** What a pass does not cover. */
-export function listScopeRows({ accepted = [], notTested = [] }: Pick<RunResult, 'accepted' | 'notTested'>): Row[] {
+export function listScopeRows(scope: Scope): Row[] {
+  return drawRemarks(listScope(scope), {});
+}
+
+function listScope({ accepted = [], notTested = [] }: Scope): Remark[] {
   const describe = ({ name, reason, at = [] }: Acceptance): string => `${addLines(name, at.slice(0, 1))}: ${reason}`;
-  const plain = notTested.filter(({ risk }) => !risk);
   return [
-    label('Left out', ...accepted.filter(({ isLeftOut }) => isLeftOut).map(describe)),
-    label('Accepted', ...accepted.filter(({ isLeftOut }) => !isLeftOut).map(describe)),
-    shorten(
-      'Not tested',
-      plain.map(({ text, at }) => addLines(text, at)),
-      MOST_REMARKS,
-      plain.map(({ text, detail = text, at }) => addLines(detail, at)),
-    ),
-    ...notTested.flatMap(listRiskRows),
+    ...nameTexts('Left out', ...accepted.filter(({ isLeftOut }) => isLeftOut).map(describe)),
+    ...nameTexts('Accepted', ...accepted.filter(({ isLeftOut }) => !isLeftOut).map(describe)),
+    ...notTested.map((one) => ({ ...one, name: 'Not tested' })),
   ];
 }
 
-/** Never shortened: each misses a limit that this run has met. */
-function listRiskRows({ text, at, risk }: NotTested): Row[] {
+function nameTexts(name: string, ...texts: (string | false | null | undefined)[]): Remark[] {
+  return texts.flatMap((text) => (text ? { name, text } : []));
+}
+
+/** Two lines for all other failures that would miss a limit: as many of the user's lines as fit, and the audit. */
+function summarizeRisks(risks: readonly Remark[]): Block {
+  const lines = [...new Set(risks.flatMap(({ at = [] }) => at))];
+  const audit = risks.find((one) => one.audit !== undefined)?.audit;
+  const end = audit === undefined ? '.' : ':';
+  const places = [formatList(lines), lines.length > 1 && `${lines[0]}, …`, plural(lines.length, 'line')];
+  const start = 'Other failures would miss your limits';
+  const texts =
+    lines.length === 0 ? [] : places.flatMap((place) => (place ? oneLine(`${start} (${place})${end}`) : []));
+  return [
+    { draw: (width) => wrap(texts.find((text) => columns(text) <= width) ?? start + end, width) },
+    audit !== undefined && command(audit),
+  ];
+}
+
+function listRiskRows({ text, at, risk }: Remark): Row[] {
   if (!risk) return [];
   return [
     label('Not tested', `${addLines(text, at)} ${risk.text}`),

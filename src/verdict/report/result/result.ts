@@ -3,7 +3,7 @@ import type { RunResult } from '../../explain/run-result.js';
 import { isAboutApplication, omitNotes } from '../application.js';
 import type { Block, Row } from '../document/model.js';
 import { joinGroups, toLines, type Screen } from '../document/terminal.js';
-import { omitUnproven, VERDICT_LABELS } from '../format.js';
+import { isFoundBug, omitUnproven, VERDICT_LABELS } from '../format.js';
 import { describeNodeNames, renameNodes } from '../node-names.js';
 import { painter } from '../terminal/checks.js';
 import { colorsFor, oneLine, wrap } from '../terminal/text.js';
@@ -11,9 +11,9 @@ import { listCauseRows, listDoubtRows, listFixes, listLogRows } from './causes.j
 import type { ResultContext } from './context.js';
 import { announceQuestions, listNextSteps, listQuestionRows } from './fixes.js';
 import { hasOnlyCause, writeHeadline } from '../../explain/heading/heading.js';
-import { command, copyable, inReport, linkManual, onScreen } from './lines.js';
+import { command, copyable, inReport, label, linkManual, onScreen } from './lines.js';
 import { listMeasurements, listProven } from './measurements.js';
-import { listRemarkRows } from './remarks.js';
+import { drawRemarks, listRemarks } from './remarks.js';
 import { fitResult, FULL_ROOM } from './room.js';
 
 /** The result of a run, as a terminal, a failed test, JUnit and the top of the report show it. */
@@ -30,7 +30,12 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
   const { questions = [] } = result;
   const fixes = listAllFixes(result);
   const { hint, report, room = FULL_ROOM } = context;
+  const measurements = isMeasured ? listMeasurements(result, writeHeadline(result, true)) : listProven(result);
+  const remarks = listRemarks(result).filter(
+    (remark) => !context.isShared?.(remark) && !measurements.some(({ text }) => text.includes(remark.text)),
+  );
   const rows: Row[] = [
+    label('Planted', isFoundBug(result) && 'This scenario has a bug on purpose, so its failure is the wanted result.'),
     ...(isMeasured ? listDoubtRows(result) : []),
     ...listCauseRows(result, room),
     ...listLogRows(result, room),
@@ -42,14 +47,18 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
       hint?.split('\n').map((line) => (line.startsWith(' ') ? copyable(line.trim()) : linkManual(line, context))),
     ],
     ['Inspect', onScreen(suggestInspection(result, context))],
-    ...listRemarkRows(result, context),
+    ...drawRemarks(remarks, context),
     ['Nodes', inReport(describeNodeNames(result))],
     ['Report', report !== undefined && copyable(report)],
   ];
   return {
     headline: writeHeadline(judged, isMeasured).text,
     groups: [
-      { measurements: isMeasured ? listMeasurements(result, writeHeadline(result, true)) : listProven(result) },
+      {
+        measurements: measurements.filter(
+          ({ name, verdict }) => room.hasAllRows || verdict !== undefined || name === 'write outage',
+        ),
+      },
       { rows },
     ],
   };
@@ -57,6 +66,7 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
 
 /** The result as text. Only a path or a line to copy can be wider than the screen. */
 export function formatResult(result: RunResult, context: ResultContext, screen: Screen, isMeasured?: boolean): string {
+  if (context.isWhole && result.verdict === 'pass') return formatInRoom(result, context, screen, isMeasured);
   return fitResult(result, (room) => formatInRoom(result, { ...context, room }, screen, isMeasured));
 }
 

@@ -51,7 +51,11 @@ export function staleCell(result: RunResult): Cell {
   if (stale === 0 && result.interrupted) return INTERRUPTED;
   if (stale === 0) return sawTooLittle(result) ? { value: 'unknown', note: '', state: 'warn' } : good('0');
   const state = checkVerdict(result, 'stale-writes') === 'pass' ? 'warn' : 'bad';
-  return { value: count(stale), note: `${count(routed)} ${describeRoute(result)}`, state };
+  return {
+    value: count(stale),
+    note: `of which ${routed === 0 ? 'none' : count(routed)} went ${describeRoute(result)}`,
+    state,
+  };
 }
 
 /** How long the hit member took to stream again, and by what means. */

@@ -75,6 +75,7 @@ function cards(index: RunIndex): Card[] {
   const { erased, hasOpenOutage, unmeasured, durationMs } = more;
   const ofErased = erased > 0 ? `; ${formatCount(erased, 'direct write')} erased` : '';
   const runs = index.rows.filter(({ isPlanted }) => !isPlanted);
+  const apart = runs.length < index.rows.length ? ', without the planted bugs' : '';
   const tone = runs.every(({ isAsExpected }) => isAsExpected) ? undefined : 'fail';
   return [
     { name: 'passed', value: formatPassed(runs), note: 'runs', tone },
@@ -85,8 +86,8 @@ function cards(index: RunIndex): Card[] {
         .filter(Boolean)
         .join('; '),
     },
-    beyondCard('writes lost', lost, lostBeyond, `of ${count(acknowledged)} acknowledged${ofErased}`),
-    beyondCard('stale writes', stale, staleBeyond, 'acknowledged by a second primary'),
+    beyondCard('writes lost', lost, lostBeyond, `of ${count(acknowledged)} acknowledged${ofErased}${apart}`),
+    beyondCard('stale writes', stale, staleBeyond, `acknowledged by a second primary${apart}`),
     { name: 'time', value: duration(durationMs), note: 'one run after another' },
   ];
 }

@@ -1,10 +1,10 @@
 import { hasTag } from '../../checks/index.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { small, type Block, type Section, type Span } from '../document/model.js';
-import { CHECK_MARK, describeMeans, formatCount, formatOutage, formatReadOutage } from '../format.js';
+import { CHECK_MARK, describeMeans, formatCount, formatOutage, formatReadOutage, wasPromotedAgain } from '../format.js';
 import type { Row } from './run-index.js';
 import type { Check, CheckVerdict } from '../../checks/result.js';
-import { findRouteEnd } from '../../explain/outage-end.js';
+import { findReadEnd, findRouteEnd } from '../../explain/outage-end.js';
 import { findLoadWorstCase } from '../../explain/load-outages.js';
 
 /** The tag of the four faults that assert every promise: failover time, read-only behaviour, one primary and rewind. */
@@ -32,7 +32,7 @@ const COLUMNS: readonly PromiseColumn[] = [
     title: 'reads down',
     shortTitle: 'reads',
     pickChecks: (result) => pickNamed(result, 'read-outage'),
-    describe: formatReadOutage,
+    describe: describeReadOutage,
   },
   {
     title: 'read-only',
@@ -41,6 +41,7 @@ const COLUMNS: readonly PromiseColumn[] = [
   },
   {
     title: 'split-brain',
+    shortTitle: 'split',
     pickChecks: ({ checks }) => checks.filter(({ name }) => hasTag(name, 'split-brain')),
     describe: ({ splitBrain: { staleWrites } }, verdict) =>
       staleWrites > 0 ? formatCount(staleWrites, 'write') : verdict === 'pass' ? 'none' : 'unknown',
@@ -107,11 +108,18 @@ function describeWriteOutage(result: RunResult): string {
   return formatOutage(findLoadWorstCase(result)?.outageMs ?? totals?.longestMs ?? null);
 }
 
-function describeOldLeader({ leader, rejoin }: RunResult, verdict: CheckVerdict): string {
+function describeReadOutage(result: RunResult): string {
+  const { readOutageMs } = result.timings;
+  return readOutageMs && findReadEnd(result) ? `≥ ${formatOutage(readOutageMs)}` : formatReadOutage(result);
+}
+
+function describeOldLeader(result: RunResult, verdict: CheckVerdict): string {
+  const { leader, rejoin } = result;
   if (leader.before === null) return 'unknown';
-  if (leader.before === leader.after) return leader.timelineBefore === leader.timelineAfter ? 'stays' : 'leads again';
+  if (leader.before === leader.after) return wasPromotedAgain(result) ? 'leads again' : 'stays';
   if (rejoin.node !== leader.before) return { pass: 'follows', fail: 'replaced', inconclusive: 'unknown' }[verdict];
   if (rejoin.ms === null) return verdict === 'fail' ? 'not back' : 'unknown';
+  if (rejoin.hadDiverged) return 'follows';
   if (rejoin.means === 'restart') return 'restart';
   return rejoin.means === 'unknown' || rejoin.means === 'none' ? 'follows' : describeMeans(rejoin);
 }

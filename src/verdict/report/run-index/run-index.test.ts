@@ -134,7 +134,7 @@ describe('its page and its summary', () => {
     const md = toMarkdown(indexPage(MANY));
     expect(md).toContain('[leader-kill](leader-kill/1/report.html)');
     expect(md).toMatch(
-      /❌ FAIL \| \[a-failure\].*outage 20\.\d s<br>lost 17 \(of [\d,]+\)<br>stale 214 \(3 through HAProxy\)/,
+      /❌ FAIL \| \[a-failure\].*outage 20\.\d s<br>lost 17 \(of [\d,]+\)<br>stale 214 \(of which 3 went through HAProxy\)/,
     );
   });
 

@@ -1,0 +1,64 @@
+import { join } from 'node:path';
+import { locatePackage } from '../../core/paths.js';
+import { shownPath } from '../../core/shown-path.js';
+import type { HistoryEvent } from '../../history/events.js';
+import type { JobOutcome } from '../../run/jobs/job.js';
+import { toLines, type Screen } from '../../verdict/report/document/terminal.js';
+import { isCore } from '../../verdict/report/run-index/promises.js';
+import { isAcceptanceTest } from '../../verdict/report/run-index/subject.js';
+import { listServiceChecklists } from '../../verdict/report/service-checklist.js';
+import {
+  formatOverall,
+  formatRunLines,
+  formatSharedRemarks,
+  type ListedRun,
+} from '../../verdict/report/several-runs.js';
+import { identifyRemark, listSharedRemarks } from '../../verdict/report/several-runs.js';
+import { renderBriefSummary, renderSummary, type SummaryOptions } from '../../verdict/report/summary.js';
+import { formatPromiseTable } from './promise-table.js';
+
+/** A run that has ended. */
+export interface Done extends JobOutcome {
+  /** What its result is drawn from. Absent for a run of a worker. */
+  shown?: { events: readonly HistoryEvent[]; options: SummaryOptions } | undefined;
+  /** How to reach or start its cluster. */
+  access: string;
+}
+
+interface PrintOptions extends Screen {
+  out: string;
+  verbose?: boolean | undefined;
+  /** How many of the selected scenarios were never run. */
+  unrun: number;
+}
+
+/** The results of a command's runs. In a checklist, a pass has only its line. The overall verdict comes last. */
+export function formatRuns(done: readonly Done[], { out, verbose, unrun, ...screen }: PrintOptions): string {
+  const results = done.map(({ result }) => result);
+  const isChecklist = !verbose && isAcceptanceTest(results);
+  const runs = done.map((one) => ({
+    ...one,
+    isPrinted: one.shown !== undefined && !(isChecklist && one.result.verdict === 'pass' && one.access === ''),
+  }));
+  const shared = verbose ? [] : listSharedRemarks(runs);
+  const keys = new Set(shared.map(({ remark }) => identifyRemark(remark)));
+  const render = verbose ? renderSummary : renderBriefSummary;
+  const summaries = runs.flatMap(({ result, shown, access, isPrinted }) =>
+    shown && isPrinted
+      ? render(result, shown.events, { ...shown.options, isShared: (one) => keys.has(identifyRemark(one)) }) + access
+      : [],
+  );
+  if (runs.length < 2) return summaries[0] ?? formatRunLines(runs, screen);
+  return [
+    ...summaries,
+    ...formatSharedRemarks(shared, runs.length, { ...screen, packageFolder: locatePackage() }),
+    formatVerdicts(runs, screen),
+    ...listServiceChecklists(done).map((section) => `${toLines(section, { ...screen, color: false }).join('\n')}\n`),
+    `${formatOverall(results, unrun, screen)}index  ${join(shownPath(out), 'index.html')}\n`,
+  ].join('\n');
+}
+
+/** The runs of `--tag core` end with the table of their promises, and any others with a line each. */
+function formatVerdicts(runs: readonly ListedRun[], screen: Screen): string {
+  return runs.every(({ result }) => isCore(result)) ? formatPromiseTable(runs, screen) : formatRunLines(runs, screen);
+}
