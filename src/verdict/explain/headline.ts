@@ -1,4 +1,5 @@
 import { Comparison } from '../../core/comparison.js';
+import { tellingCheck } from '../checks/verdict.js';
 import { findCheck } from '../checks/index.js';
 import { formatDuration, plural } from '../../core/units.js';
 import type { Analysis } from '../measure/analysis.js';
@@ -169,7 +170,10 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     describeResets(facts),
     describeUnit(analysis),
     { usual: describeLeader(analysis) },
-    ...describeOthersStuck(analysis),
+    // The reason of that check has them.
+    ...describeOthersStuck(analysis).map((usual) =>
+      tellingCheck('fail', checks)?.name === 'convergence' ? { usual } : usual,
+    ),
     { usual: describeSplitBrain(analysis, checks) },
     // Beside the cause of an outage, a bug of the proxy would read as a second one.
     held && hung,

@@ -12,6 +12,7 @@ import { defineCheck, fail, inconclusive, leaderUnread, pass, type Finding } fro
 import { isStuckUnderAnyLoad } from './rejoin.js';
 import { describeUnsynced } from '../../measure/writes/power-loss.js';
 import { listChangedParameters } from '../../measure/cluster/changed-parameters.js';
+import { grouped } from '../../../core/grouped.js';
 import { formatList } from '../../../core/words.js';
 
 const EXPECTED = 'all members: same rows, same timeline';
@@ -83,7 +84,10 @@ export const convergence = defineCheck({
     if (wrong.length > 0) {
       const text = wrong.map(({ node, what }) => `${node} ${what}`).join('; ');
       const causes =
-        wrong.map(({ node }) => describeStuck(facts, node)).join('') + describeUnsynced(analysis, ['fsync']);
+        describeStuck(
+          facts,
+          wrong.map(({ node }) => node),
+        ) + describeUnsynced(analysis, ['fsync']);
       const finding = fail(
         expected,
         text,
@@ -146,9 +150,12 @@ function unlikeLeader({ facts, ledger: { truth } }: Analysis): string[] {
   });
 }
 
-function describeStuck(facts: Facts, node: string): string {
-  const obstacle = lastingObstacleOf(facts, node);
-  return obstacle ? ` ${node} is stuck: ${obstacle.reason}.` : '';
+/** Names each reason once, with all nodes that have it. */
+function describeStuck(facts: Facts, nodes: readonly string[]): string {
+  const texts = [...grouped(nodes, (node) => lastingObstacleOf(facts, node)?.reason)].map(([reason, same]) =>
+    reason === undefined ? '' : ` ${same.length > 1 ? `Each of ${formatList(same)}` : same[0]} is stuck: ${reason}.`,
+  );
+  return texts.join('');
 }
 
 function neverHealed({ injections }: Analysis, node: string): boolean {
