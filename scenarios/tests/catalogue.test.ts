@@ -74,7 +74,8 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
 
   it.runIf(SUITE === 'quick')('ends with the table of the promises, which its page has too', ({ task }) => {
     const page = join(CATALOGUE_REPORTS, 'index.html');
-    task.meta.promises = `${formatPromiseTable(results, { width: 80, color: false })}\nindex  ${shownPath(page)}`;
+    const runs = results.map((result) => ({ result, isPrinted: false }));
+    task.meta.promises = `${formatPromiseTable(runs, { width: 80, color: false })}\nindex  ${shownPath(page)}`;
     // No cell of a core fault is without a limit.
     expect(task.meta.promises.match(/^ {2}[\w-]+(?: +✓ [^✓\n]+){5}$/gm)).toHaveLength(4);
     expect(readFileSync(page, 'utf8')).toContain('id="promises"');
