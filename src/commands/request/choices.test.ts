@@ -136,6 +136,12 @@ describe('--set', () => {
     expect(reproduce).toContain(`--set ${recorded}`);
   });
 
+  it.each(['%t [%p]: user=%u,db=%d ', '%m app=%a', 'env PGHOST=db1 archive %p'])('keeps the text %j whole', (value) => {
+    const pair = `postgresql.parameters.log_line_prefix=${value}`;
+    for (const items of [[pair, 'ttl=40'], [`${pair},ttl=40`], [`ttl=40,${pair}`]])
+      expect(parseSet(items)).toMatchObject({ further: [{ value }], dimensions: [{ name: 'ttl', values: [40] }] });
+  });
+
   it("wins over a node's own file", async () => {
     const config = [write('own/patroni.yml', PATRONI.replace('data_dir', 'use_pg_rewind: true, data_dir'))];
     const findRule = async (set: string[]) => {
@@ -169,6 +175,7 @@ describe('--set', () => {
     [{ set: ['ttl'] }, /one setting with one value/],
     [{ set: ['ttl=20,30'] }, /one setting with one value/],
     [{ set: ['tll=20'] }, /did you mean ttl/],
+    [{ set: ['postgresql.parameters.work_mem=8MB,tll=20'] }, /did you mean ttl/],
     [{ set: ['ttl=20', 'ttl=30'] }, /each setting once/],
     [{ set: ['ttl=20'], config: [patroni] }, /^--set: expected loop_wait \+ 2 × retry_timeout ≤ ttl/],
     [{ set: ['topology=consull'] }, /^expected a topology .*did you mean consul/],

@@ -80,6 +80,18 @@ export function parseMatrix(
 
 const MATRIX_HINT = 'Example: patroni-chaos campaign leader-kill --matrix ttl=30,40 loop_wait=2,10';
 
+export function isMatrixName(written: string): boolean {
+  return (findWholeName(written) ?? findSettingName(written)) !== undefined;
+}
+
+function findWholeName(written: string): WholeName | undefined {
+  return WHOLE_NAMES.find((known) => known === (written === 'config' ? 'stack' : written));
+}
+
+function findSettingName(written: string): SettingName | undefined {
+  return SETTING_NAMES.find((known) => known === written || settingLabel(known) === written.replaceAll('-', '_'));
+}
+
 function parseDimension(
   item: string,
   addProblem: (problem: string) => void,
@@ -91,9 +103,9 @@ function parseDimension(
     return [];
   }
   const texts = list.split(',').map((text) => text.trim());
-  const whole = WHOLE_NAMES.find((known) => known === (written === 'config' ? 'stack' : written));
+  const whole = findWholeName(written);
   if (whole) return [parseWhole(whole, texts, addProblem)];
-  const name = SETTING_NAMES.find((known) => known === written || settingLabel(known) === written.replaceAll('-', '_'));
+  const name = findSettingName(written);
   if (!name && findFurtherPath(written)) {
     const otherwise = 'Give it to --set, or compare two files with --matrix config=A,B';
     addProblem(`expected a setting that a matrix can vary, got ${written}. ${otherwise}`);
