@@ -9,20 +9,33 @@ export interface RunDirectory {
 
 /**
  * Makes `DIR/<scenario>/<UTC time>-<seed>/` with its `logs/`. `latest` leads to it at once, so that it does not stay at
- * an earlier pass if this run is killed.
+ * an earlier pass if this run is killed. If another run has that name, the time is the next free second.
  * @throws EnvironmentError RUN_DIRECTORY when it cannot be made.
  */
 export function createRunDirectory(out: string, scenario: string, seed: number, startedAt: Date): RunDirectory {
   const parent = join(out, scenario);
-  const name = directoryName(startedAt, seed);
-  const directory = makeRunDirectory(join(parent, name));
+  const directory = makeFirstFree((seconds) =>
+    join(parent, directoryName(new Date(startedAt.getTime() + 1000 * seconds), seed)),
+  );
   try {
-    linkLatest(parent, name);
+    linkLatest(parent, basename(directory.path));
   } catch (error) {
     const message = `cannot make the link ${join(parent, 'latest')}: ${messageOf(error)}`;
     throw new EnvironmentError(message, { code: 'RUN_DIRECTORY', cause: error, hint: 'Choose another --out DIR.' });
   }
   return directory;
+}
+
+/** Only `mkdir` can tell which of two processes came first. */
+function makeFirstFree(pathAt: (attempt: number) => string): RunDirectory {
+  for (let attempt = 0; ; attempt += 1) {
+    try {
+      return makeRunDirectory(pathAt(attempt));
+    } catch (error) {
+      const cause = (error as Error).cause as NodeJS.ErrnoException;
+      if (cause.code !== 'EEXIST' || cause.path !== pathAt(attempt)) throw error;
+    }
+  }
 }
 
 /**

@@ -1,14 +1,11 @@
-import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { upgradeResult, type StoredResult } from '../../../verdict/report/upgrade-result.js';
 import { formatCount } from '../../../verdict/report/format.js';
-import { createRunDirectory, directoryName } from '../../../run/output/directory.js';
+import { createRunDirectory } from '../../../run/output/directory.js';
 import type { Executor, Job, JobListener } from '../../../run/jobs/job.js';
 import type { LocalOptions } from '../../../run/jobs/local.js';
 import { inSharingOrder } from '../../../run/jobs/order.js';
-import type { Round } from '../campaign.js';
 import { newCampaign } from '../new-campaign.js';
 import type { Spread } from './collect.js';
 import { unpackRun } from './run-files.js';
@@ -46,7 +43,7 @@ function queued<J extends Job>(job: J, reuseStacks: boolean, onEnd: JobListener<
   const cell = { name: '', chosen: {}, settings, scenario };
   const campaign = newCampaign(scenario, [cell], { runs: 1, seed, dimensions: [] });
   const take: Spread['take'] = async ({ round, files }) => {
-    const directory = job.createDirectory?.(false) ?? createRunDirectory(out, name, seed, freeSecond(out, name, round));
+    const directory = job.createDirectory?.(false) ?? createRunDirectory(out, name, seed, new Date(round.startedAt));
     await unpackRun(files, directory.path);
     campaign.cells[0]?.rounds.push(round);
     const result = upgradeResult(JSON.parse(await readFile(directory.file('run.json'), 'utf8')) as StoredResult);
@@ -54,11 +51,4 @@ function queued<J extends Job>(job: J, reuseStacks: boolean, onEnd: JobListener<
   };
   const stored = { campaign, scenario: stringify(scenario), argument: name, job: { loopShare, reproduce } };
   return { ...stored, take, isResumable: false };
-}
-
-/** When a run began, or the next second whose directory is not taken: the same scenario may have begun elsewhere. */
-function freeSecond(out: string, scenario: string, { startedAt, seed }: Round): Date {
-  let at = new Date(startedAt);
-  while (existsSync(join(out, scenario, directoryName(at, seed)))) at = new Date(at.getTime() + 1000);
-  return at;
 }
