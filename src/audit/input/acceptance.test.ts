@@ -19,13 +19,20 @@ it('reads files and options, and an option wins', async () => {
   });
 });
 
+it.each(['etcd-addresses', 'etcd-members', 'image-db2', 'node-count', 'data-checksums', 'bind', 'dcs', 'password'])(
+  'takes the answer about %s when nothing asks for it any more',
+  async (name) => {
+    for (const options of [{ acceptFile: fileWith(`${name}: true here\n`) }, { accept: [`${name}=true here`] }])
+      expect(await readAcceptances(options, ['image-db1'])).toEqual({ [name]: 'true here' });
+  },
+);
+
 it.each(['', '# none yet\n'])('accepts nothing for the file %j', async (text) => {
   expect(await readAcceptances({ acceptFile: fileWith(text) })).toEqual({});
 });
 
 it.each([
   ['no-wachdog=why', 'got no-wachdog: did you mean no-watchdog?'],
-  ['disk-stall=it is a hazard', 'expected the name of a warning, got disk-stall'],
   ['=why', 'expected the name of a warning, got none'],
   ['no-watchdog', 'expected a reason for accepting no-watchdog'],
   ['no-watchdog=  ', 'expected a reason for accepting no-watchdog'],

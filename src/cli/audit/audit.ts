@@ -49,9 +49,7 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
   );
   const fitted = usesEngine ? await fittedToEngine(input) : input;
   const names = listUntestedParts(fitted).map(({ name }) => name);
-  // A fact, or a release that reads more of a project, can settle a part that the user had accepted.
-  const mayBeSettled = input.isOfProject === true || source.nodes !== undefined;
-  if (options.resume === undefined) kept.accepted = await readAcceptances(options, names, mayBeSettled);
+  if (options.resume === undefined) kept.accepted = await readAcceptances(options, names);
   const planned = await planAudit({ ...fitted, accepted: kept.accepted }, { rtoMs, rpoMs }, kept.drills);
   const plan = chooseFixes(planned, kept.withFix);
   const withData = hasData(await withDumpNeeds(withDataChoices(plan.input.stack, stack)));

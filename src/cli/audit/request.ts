@@ -28,7 +28,7 @@ export async function requestOf(
   if (resume === undefined) {
     const request = await loadRequest(command, await pinPlace(options));
     // An audit reads its acceptances later, once it knows the names of its untested parts.
-    const accepted = request.target ? await readAcceptances(options, 'no-twin') : undefined;
+    const accepted = request.target ? await readAcceptances(options) : undefined;
     const startedAt = wallNow().toISOString();
     return { request, kept: { ...request.stored, rtoMs, rpoMs, drills, withFix, accepted, seed, startedAt } };
   }

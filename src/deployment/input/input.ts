@@ -55,8 +55,6 @@ export interface Input {
   files?: FileList | undefined;
   /** The real path of the first folder that was given. */
   folder?: string | undefined;
-  /** It was read from a project of Compose or Ansible. */
-  isOfProject?: boolean;
   /** The options by which a command finds the real cluster, as far as they are known. */
   place?: Partial<
     Record<'compose' | 'cluster' | 'ssh' | 'sshConfig' | 'kube' | 'context' | 'kubeconfig', string | undefined>
@@ -88,7 +86,6 @@ export async function readInput(options: InputOptions, onFiles?: (files: FileLis
   const input = {
     ...read,
     folder: folder && realpathSync(folder),
-    isOfProject: sources.deployed !== undefined,
     place,
     answersFile,
     ...(files.taken.length > 0 && { files: withDcs(files, read) }),

@@ -32,7 +32,7 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
   const answersFile = read.answersFile ?? ANSWERS_FILE;
   const acceptFile = !input.stack.project && existsSync(answersFile) ? [answersFile] : [];
   const parts = listUntestedParts(input).map(({ name }) => name);
-  const accepted = await readAcceptances({ acceptFile }, parts, true);
+  const accepted = await readAcceptances({ acceptFile }, parts);
   const formed = await formQuestion(scenario, { ...input, answersFile, accepted });
   const question = { ...formed, reachableRtoMs: await findReachableRtoMs(formed) };
   scenario.filesSay = {

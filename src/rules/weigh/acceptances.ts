@@ -1,3 +1,4 @@
+import { distance } from 'fastest-levenshtein';
 import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import { refusal } from '../../core/yaml/source.js';
@@ -18,14 +19,8 @@ type Entry = [name: string, reason: string];
 const code = 'ACCEPT';
 const NAMES = PROBLEMS.flatMap(({ name, warn }) => (warn ? name : []));
 
-/** The names of the twin's untested parts. A game day has no twin, and may share its file with an audit. */
-type PartNames = readonly string[] | 'no-twin';
-
-/** `takesOthers`: a name that is unknown, and like no known one, is only reported as not found. */
-interface Known {
-  parts: readonly string[];
-  takesOthers: boolean;
-}
+/** A name within this many letters of a warning's is a typo. Any other may be that of a part which is settled by now. */
+const MOST_SLIPS = 2;
 
 /** What a user copies from an example, or writes to come back to later. */
 const PLACEHOLDER = /^((your |my |the |a )?reason( here)?|why|todo|tbd|fixme|x{3,}|[.…?_-]+|<.*>)\.?$/i;
@@ -34,25 +29,22 @@ const PLACEHOLDER = /^((your |my |the |a )?reason( here)?|why|todo|tbd|fixme|x{3
 const BARE_FACT = /^(watchdog|nodes|entry|running|extra-vars|show-config)( |$)/;
 
 /**
- * Of two reasons for one name, that of `--accept` or of the later file counts. `mayBeSettled`: an accepted part need not
- * be among `parts` any more. @throws UsageError
+ * Of two reasons for one name, that of `--accept` or of the later file counts. `parts` are the names of the twin's
+ * untested parts. @throws UsageError
  */
 export async function readAcceptances(
   { accept = [], acceptFile = [] }: AcceptOptions,
-  parts: PartNames = [],
-  mayBeSettled = false,
+  parts: readonly string[] = [],
 ): Promise<Acceptances> {
-  const known = { parts: parts === 'no-twin' ? [] : [...new Set(parts)], takesOthers: mayBeSettled };
-  const ofFiles = { ...known, takesOthers: mayBeSettled || parts === 'no-twin' };
-  const inFiles = await Promise.all(acceptFile.map((file) => inFile(file, ofFiles)));
-  const entries = [...inFiles.flat(), ...accept.map((text) => inOption(text, known))];
+  const inFiles = await Promise.all(acceptFile.map((file) => inFile(file, parts)));
+  const entries = [...inFiles.flat(), ...accept.map((text) => inOption(text, parts))];
   return Object.fromEntries(entries.map(([name, reason]) => [name, reason.trim().replaceAll(/[\s\p{Cc}]+/gu, ' ')]));
 }
 
-function inOption(text: string, known: Known): Entry {
+function inOption(text: string, parts: readonly string[]): Entry {
   const [name = '', ...rest] = text.split('=');
   const entry: Entry = [name.trim(), rest.join('=')];
-  const mistake = describeMistake(entry, known);
+  const mistake = describeMistake(entry, parts);
   if (mistake === undefined) return entry;
   throw new UsageError(`--accept: ${mistake}`, {
     code,
@@ -60,18 +52,18 @@ function inOption(text: string, known: Known): Entry {
   });
 }
 
-async function inFile(file: string, known: Known): Promise<Entry[]> {
+async function inFile(file: string, parts: readonly string[]): Promise<Entry[]> {
   const { entries: all, source } = await readAnswersFile(file);
   const own = all.filter(([name]) => !isFactKey(name));
   const entries = own.map(([name, reason]): Entry => [name, typeof reason === 'string' ? reason : '']);
   const problems = entries.flatMap((entry, index) => {
     const [name, written] = own[index] ?? entry;
-    if (BARE_FACT.test(name) && ![...NAMES, ...known.parts].includes(name))
+    if (BARE_FACT.test(name) && ![...NAMES, ...parts].includes(name))
       return {
         ...source.atKey([name]),
         message: `expected a fact with the dashes of its option, --${name}, got ${name}`,
       };
-    const message = describeMistake(entry, known);
+    const message = describeMistake(entry, parts);
     const isOfValue = written !== null && typeof written !== 'string';
     return message === undefined ? [] : { ...(isOfValue ? source.at([name]) : source.atKey([name])), message };
   });
@@ -79,13 +71,11 @@ async function inFile(file: string, known: Known): Promise<Entry[]> {
   return entries;
 }
 
-function describeMistake([name, reason]: Entry, { parts, takesOthers }: Known): string | undefined {
-  const names = [...NAMES, ...parts];
-  const nearest = didYouMean(name, names);
-  if (!names.includes(name) && (!takesOthers || nearest || name === '')) {
-    const orPart = parts.length > 0 ? ` or of an untested part (${parts.join(', ')})` : '';
-    return `expected the name of a warning${orPart}, got ${name || 'none'}${nearest || ': docs/reference/rules.md lists the warnings'}`;
-  }
+function describeMistake([name, reason]: Entry, parts: readonly string[]): string | undefined {
+  if (name === '') return 'expected the name of a warning, got none: docs/reference/rules.md lists the warnings';
+  const near = NAMES.filter((one) => distance(one, name) <= MOST_SLIPS);
+  const meant = [...NAMES, ...parts].includes(name) ? '' : didYouMean(name, near);
+  if (meant) return `expected the name of a warning, got ${name}${meant}`;
   if (PLACEHOLDER.test(reason.trim()))
     return `expected your own reason for accepting ${name}, got the placeholder ${reason.trim()}`;
   return reason.trim() === '' ? `expected a reason for accepting ${name}, got none` : undefined;
