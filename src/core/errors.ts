@@ -35,7 +35,7 @@ export class ChaosError extends Error {
 
 /** Wrong usage or an invalid scenario file: exit 64. */
 export class UsageError extends ChaosError {
-  constructor(message: string, options: { code?: string; hint?: string; cause?: unknown } = {}) {
+  constructor(message: string, options: { code?: string; hint?: string | undefined; cause?: unknown } = {}) {
     super(message, { code: 'USAGE', ...options, exitCode: ExitCode.usage });
   }
 }

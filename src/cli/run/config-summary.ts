@@ -14,7 +14,7 @@ import { measureStderr } from '../messages.js';
 const DYNAMIC_CONFIG = 'dynamic configuration';
 
 /**
- * Says in at most five lines which cluster is made of a user's configuration, and what it may not have in common with
+ * Says in a few lines which cluster is made of a user's configuration, and what it may not have in common with
  * theirs. `details` names the place that lists everything: "the report".
  */
 export function summarizeConfig(
@@ -32,7 +32,9 @@ export function summarizeConfig(
       ...list('Lines', differences.map(locate)),
     ].join('\n');
   // What can change a result comes first.
-  const sorted = differences.toSorted((a, b) => Number(isHarmless(a)) - Number(isHarmless(b)));
+  const sorted = differences
+    .filter(({ runsAs }) => runsAs === undefined)
+    .toSorted((a, b) => Number(isHarmless(a)) - Number(isHarmless(b)));
   const isAssumed = ({ at, kind }: Change): boolean => at === 'not known' || kind === 'assumed';
   const assumed = sorted.filter(isAssumed).map(({ was }) => was);
   const settings = userOptions?.set ? ` with ${userOptions.set.join(', ')}` : '';
@@ -41,12 +43,20 @@ export function summarizeConfig(
     [`${title} (details in ${details}):`, clip(`${title}:`, width)].find((line) => line.length <= width),
     `  ${describeShape(stack, resolved)}`,
     `  Versions: ${describeVersions(stack, assumed.includes('versions'))}`,
+    ...describeReplacedTimers(differences),
     ...list('Assumed', [
       ...(hasDefaultsOfPatroni(stack) ? ["Patroni's default settings"] : []),
       ...assumed.filter((subject) => subject !== 'versions' && subject !== DYNAMIC_CONFIG),
     ]),
     ...list('Changed or left out', sorted.filter((one) => !isAssumed(one)).map(locate)),
   ].join('\n');
+}
+
+function describeReplacedTimers(differences: readonly Change[]): string[] {
+  const lines = differences.flatMap(({ was, at, runsAs }) =>
+    runsAs === undefined ? [] : `    ${was} (${at}) runs as ${runsAs} s`,
+  );
+  return lines.length > 0 ? ['  Patroni replaces timers that are too short or do not fit into ttl:', ...lines] : [];
 }
 
 /** Whether no file of the user has Patroni's dynamic configuration. */

@@ -53,6 +53,8 @@ export function isSameHost(one: string, other: string): boolean {
 export interface Subnet {
   has: (address: string) => boolean;
   size: 'one' | 'some' | 'all';
+  /** Bits. */
+  prefix: number;
 }
 
 /** An IP address, alone or with a prefix length or a netmask after a slash. */
@@ -65,8 +67,8 @@ export function parseSubnet(text: string): Subnet | undefined {
   const list = new BlockList();
   list.addSubnet(address.replace(/%.*/, ''), prefix, family);
   const has = (other: string): boolean => isIP(other) === version && list.check(other, family);
-  if (prefix === 0) return { has, size: 'all' };
-  return { has, size: prefix === bits ? 'one' : 'some' };
+  if (prefix === 0) return { has, prefix, size: 'all' };
+  return { has, prefix, size: prefix === bits ? 'one' : 'some' };
 }
 
 function prefixOf(mask: string, version: number): number | undefined {

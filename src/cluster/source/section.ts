@@ -29,6 +29,8 @@ export class Findings {
   /** Where each value that was carried over stands, by its path in its source. */
   readonly origins: { setting: string; at: string }[] = [];
   readonly problems = new Set<string>();
+  /** What to do about the first problem that has advice. */
+  hint: string | undefined;
   /** The settings of Patroni whose rendered values are not known: `ttl`, `tags.nosync`. */
   readonly unknownSettings = new Set<string>();
   private readonly shortPaths = new Set<string>();
@@ -59,7 +61,7 @@ export class Findings {
     const isTemplate = message.includes('the placeholder {{');
     throw new UsageError(message, {
       code: 'IMPORT_PATRONI',
-      ...(isTemplate && { hint: renderingHint(message, PATRONI_FILE) }),
+      hint: isTemplate ? renderingHint(message, PATRONI_FILE) : this.hint,
     });
   }
 }
@@ -126,7 +128,8 @@ export class Section {
     this.note(key, { why, ...typed }, this.nameOf(key) + (shown === '' ? '' : `: ${shown}`));
   }
 
-  refuse(key: string, message: string): void {
+  refuse(key: string, message: string, hint?: string): void {
+    this.findings.hint ??= hint;
     this.findings.problems.add(`${this.place(key).exact}: ${message}`);
   }
 

@@ -47,6 +47,7 @@ export const changesSchema = z
         .optional()
         .describe('Of an unread part: the only configurations that it can change; by default all that it affects.'),
       changesSettings: z.boolean().optional().describe('It visibly changes a setting, so --accept is not advised.'),
+      runsAs: z.number().optional().describe('Of a timer that Patroni replaces: the seconds that it uses instead.'),
       otherRoute: z
         .string()
         .optional()

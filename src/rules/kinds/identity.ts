@@ -39,7 +39,7 @@ export const duplicateName = fileRule('duplicate-name', ({ nodes }) => {
   return {
     title: 'Two nodes have the same name',
     severity: 'data-loss',
-    text: `two nodes have the name ${second.label}: the second refuses to start, or both take the leader key for their own`,
+    text: `two nodes have the name ${second.label}: the second refuses to start, or both take the leader key for their own. If these are two versions of one node's file, give only one of them`,
     cause: inLayout(second, 'name'),
     logged: /nodes\.\w+\.name/,
     symptoms: [...inAnyDrill('split-brain', 'no-cluster', 'no-lead'), ...STAYS_OUT, failing('two-holders')],

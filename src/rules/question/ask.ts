@@ -128,7 +128,7 @@ function askUnread(subject: Subject, question: Question): OpenQuestion {
   if (changesSettings)
     return { text: `Which settings does ${named} put in force? Your files do not show them: ${detail}.`, ifSo };
   return {
-    text: `Does ${named} change a setting that matters in this failure? It was not read: ${detail}.`,
+    text: `Does ${named} change a setting that matters in this failure? The test assumes that it does not. It was not read: ${detail}.`,
     ifSo,
     ifNot: accept(name, 'it changes no setting that matters', question),
   };

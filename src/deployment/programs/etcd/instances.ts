@@ -1,3 +1,4 @@
+import type { Change } from '../../../cluster/topology/changes.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { MOST_NODES } from '../../../cluster/topology/custom-parts.js';
 import {
@@ -98,13 +99,7 @@ export function placeMembers(
         : undefined,
     listInstances: (size = USUAL_SIZE) => {
       const open = used.filter(isWhole).flat().filter(findOpenAddress);
-      for (const setting of open)
-        findings.changes.push({
-          at: placeOf(setting),
-          was: setting.name,
-          why: `not filled in: give ${findOpenAddress(setting)} with --env-file; until then the twin has an etcd of its own`,
-          ...{ kind: 'assumed', affects: 'dcs', name: 'etcd-addresses', option: '--env-file FILE' },
-        });
+      findings.changes.push(...open.map(describeOpenAddress));
       const [model] = used;
       if (open.length > 0 || !model) return [];
       const files =
@@ -125,6 +120,21 @@ export function placeMembers(
 function findOpenAddress(setting: Written): string | undefined {
   const text = takesUrls(flagOf(setting) ?? '') ? String(setting.value) : '';
   return placeholderIn(text) ?? SPECIFIER.exec(text)?.[0];
+}
+
+/** No variable can give a value such as Swarm's `{{.Task.Slot}}` or systemd's `%H`, but a member's own file can. */
+function describeOpenAddress(setting: Written): Change {
+  const placeholder = findOpenAddress(setting) ?? '';
+  const isVariable = /^(\$\{?\w|\{\{ *\.?\w+ *\}\}|__\w)/.test(placeholder);
+  return {
+    at: placeOf(setting),
+    was: setting.name,
+    why: `assumed: once ${placeholder} is filled in, each member of etcd has working addresses of its own`,
+    kind: 'assumed',
+    affects: 'dcs',
+    name: 'etcd-addresses',
+    option: isVariable ? '--env-file FILE' : '--etcd FILE for each member',
+  };
 }
 
 function excerpts(

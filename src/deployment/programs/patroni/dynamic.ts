@@ -94,11 +94,10 @@ function takeTimes(section: Section, config: DynamicConfig, version: string): Ma
       );
     const rule = times[name] < config[name] ? ', so that loop_wait + 2 × retry_timeout ≤ ttl' : '';
     if (times[name] !== config[name])
-      section.noteValue(
-        name,
-        `changed: ${who} runs it as ${times[name]}${rule}`,
-        isSince(version, '3.2') ? { kind: 'ignored' } : CHANGED,
-      );
+      section.noteValue(name, `changed: ${who} runs it as ${times[name]}${rule}`, {
+        ...(isSince(version, '3.2') ? { kind: 'ignored' } : CHANGED),
+        runsAs: times[name],
+      });
   }
   return { ...times };
 }

@@ -175,7 +175,13 @@ export function refuseStrangers(nodes: readonly Section[]): void {
     const name = names[index];
     if (scopes[index] && scopes[index] !== scope)
       node.refuse('scope', `expected the files of one cluster, got the scopes ${scope} and ${scopes[index]}`);
-    if (name !== undefined && placeholderIn(name) === undefined && names.indexOf(name) < index)
-      node.refuse('name', `expected one file for each node, got a second one for ${name}`);
+    const first = nodes[names.indexOf(name)];
+    if (name === undefined || placeholderIn(name) !== undefined || !first || first === node) continue;
+    const hint = [
+      `${first.place('name').at} has that name too.`,
+      `If these are two versions of ${name}'s file, give only the one to test, with your other files, in place of the folder.`,
+      'If they are two nodes, give each a name of its own.',
+    ];
+    node.refuse('name', `expected one file for each node, got a second one for ${name}`, hint.join('\n'));
   }
 }

@@ -12,6 +12,7 @@ import { isTruthy, parseBoolean, sectionOf, type Mapping } from '../../../cluste
 import type { LocalSection, PassThroughSettings } from '../../../cluster/components/settings.js';
 import { applyConfigEdits, type ConfigEdit } from './config-edits.js';
 import { takeDynamic } from './dynamic.js';
+import { admitsSame } from './layout/same-hba.js';
 import { takeParameters, type Twin } from './parameters.js';
 import { takeMaxRate, takeOfPrimary, takePostgresql } from './postgresql.js';
 import { takeTags } from './tags.js';
@@ -157,11 +158,11 @@ function chooseDynamic(files: readonly Section[], current: Section | undefined, 
 
 /** Returns the paths at which two configurations differ: `postgresql.use_pg_rewind`. */
 function listDifferingKeys(one: unknown, other: unknown, path: readonly string[] = []): string[] {
-  if (isDeepStrictEqual(one, other)) return [];
+  if (isDeepStrictEqual(one, other) || (path.at(-1)?.startsWith('pg_hba') && admitsSame(one, other))) return [];
   const [ours, theirs] = [sectionOf(one), sectionOf(other)];
   const keys = Object.keys({ ...ours, ...theirs });
-  const below = keys.flatMap((key) => listDifferingKeys(ours[key], theirs[key], [...path, key]));
-  return below.length > 0 ? below : [path.join('.')];
+  if (keys.length === 0) return [path.join('.')];
+  return keys.flatMap((key) => listDifferingKeys(ours[key], theirs[key], [...path, key]));
 }
 
 /** Returns a dynamic configuration with its defaults, and without the parameters that cannot change a result. */

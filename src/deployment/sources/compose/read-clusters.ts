@@ -3,6 +3,7 @@ import { isHaproxy } from '../../../cluster/topology/programs/program.js';
 import { servesDatabase } from '../../programs/haproxy/collect.js';
 import { variablesOf } from '../../../cluster/source/env-file.js';
 import { NODES_OPTION } from '../../../cluster/source/facts.js';
+import { formatList } from '../../describe.js';
 import { withoutComments } from '../../file-forms.js';
 import type { ConfigCommand, DcsAgent, Launch, SourceHost } from '../../../cluster/source/source.js';
 import type { Change } from '../../../cluster/topology/changes.js';
@@ -245,7 +246,7 @@ export function describeDeployment(cluster: Cluster): Project['deployed'] {
   const { name, release } = parseImageName(nodes[0]?.image.base ?? '');
   const unread = launches.flatMap((one) =>
     [...listUnread(one), ...findDetours(one, launches)].map((cause) =>
-      describeUnread(cause, PROGRAMS[one.program].affects),
+      shareImage(describeUnread(cause, PROGRAMS[one.program].affects), one, launches),
     ),
   );
   const lacking = nodes.filter(({ isConfigured }) => !isConfigured);
@@ -278,6 +279,18 @@ export function describeDeployment(cluster: Cluster): Project['deployed'] {
       ),
     ],
   };
+}
+
+/** An image that is built has no name but that of its service. Services with one Dockerfile get one question. */
+function shareImage(doubt: Change, launch: ContainerLaunch, all: readonly ContainerLaunch[]): Change {
+  const findOwn = ({ unread, service }: ContainerLaunch): Unread | undefined =>
+    unread.find(({ name }) => name === `image ${service.name}`);
+  const describeBuild = (one: ContainerLaunch): string =>
+    JSON.stringify([one.program, one.image.dockerfile, one.service.config.build, findOwn(one)?.changesSettings]);
+  if (!launch.image.dockerfile || doubt.was !== findOwn(launch)?.name) return doubt;
+  const alike = all.filter((one) => findOwn(one) && describeBuild(one) === describeBuild(launch));
+  const names = alike.map(({ service }) => service.name);
+  return { ...doubt, was: `the image of ${formatList(names)}`, name: `image-${names[0]}` };
 }
 
 /** A node without a configuration gets one from the user, or is refused. */

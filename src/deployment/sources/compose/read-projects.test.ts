@@ -140,11 +140,7 @@ configs:
   });
 
   it.each<[string, Tree, string[]]>([
-    [
-      'a supervisor',
-      withScript('exec supervisord -c /s.conf'),
-      ['compose.yaml:3 image-db1', 'compose.yaml:4 image-db2'],
-    ],
+    ['a supervisor', withScript('exec supervisord -c /s.conf'), ['compose.yaml:3 image-db1']],
     [
       'a script that the Dockerfile prints',
       {
