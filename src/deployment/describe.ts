@@ -1,5 +1,5 @@
 import { describePort, describeProxyEdit } from '../cluster/components/haproxy/edit-file.js';
-import { changing, type Edit, type Setting } from '../cluster/source/edit.js';
+import { changing, formatYamlPair, type Edit, type Setting } from '../cluster/source/edit.js';
 import type { Files } from './files.js';
 import { listTexts, type Fix } from './fix.js';
 
@@ -37,11 +37,11 @@ export function formatHost(host: string): string {
 export function formatEdit(edit: Edit, labelOf: (node: string) => string = String, port?: number): string {
   switch (edit.of) {
     case 'dynamic':
-      return edit.path[0] === 'pause' ? '`patronictl resume`' : `\`${edit.path.join('.')}: ${edit.value}\``;
+      return edit.path[0] === 'pause' ? '`patronictl resume`' : formatYamlPair(edit.path, edit.value);
     case 'node': {
       const { node, path, value } = edit;
       const what =
-        typeof value === 'object' ? `${formatList(value)} in \`${path.join('.')}\`` : `\`${path.join('.')}: ${value}\``;
+        typeof value === 'object' ? `${formatList(value)} in \`${path.join('.')}\`` : formatYamlPair(path, value);
       return `${what} on ${node === undefined ? 'every node' : labelOf(node)}`;
     }
     case 'hba':

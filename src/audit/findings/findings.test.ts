@@ -120,7 +120,7 @@ describe('a cause can produce its harm:', async () => {
 
 it('names a change once that several nodes need', () => {
   expect(findingsOf('.s.PGSQL.5432')[0]?.cause?.fix?.changes).toEqual([
-    '`postgresql.parameters.unix_socket_directories: /run/postgresql` on db1, db2 and db3',
+    '`unix_socket_directories: /run/postgresql` under postgresql.parameters on db1, db2 and db3',
   ]);
 });
 

@@ -65,7 +65,7 @@ describe('remedies', () => {
     const change = (text: string) => text.replace('use_pg_rewind: true', `use_pg_rewind: false # ${SECRET}`);
     const { remedies, patch } = remediesOf((await planted({ change })).plan);
     expect(patch).toBeNull();
-    expect(remedies.byHand).toEqual([expect.stringContaining('`postgresql.use_pg_rewind: true`, at ')]);
+    expect(remedies.byHand).toEqual([expect.stringContaining('`use_pg_rewind: true` under postgresql, at ')]);
   });
 
   it('keep the ends of lines of Windows', async () => {

@@ -80,7 +80,7 @@ function describeOperation(operation: Operation, context: Context): PlainStep[] 
           ({ device }) => `find /proc/[0-9]*/fd -ignore_readdir_race -lname ${words(`${device}*`)}`,
         ),
         {
-          text: 'If a check fails, set `watchdog.mode: automatic` there and restart Patroni. Then resume all the same, since a paused cluster has no failover',
+          text: 'If a check fails, set `mode: automatic` under watchdog there and restart Patroni. Then resume all the same, since a paused cluster has no failover',
         },
       ];
     case 'reload-haproxy':

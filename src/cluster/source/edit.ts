@@ -1,3 +1,4 @@
+import { stringify } from 'yaml';
 import type { ProxyEdit, ProxySetting, Sent } from '../components/haproxy/edit-file.js';
 import { NO_HTTP_CHECK } from '../components/haproxy/health-check.js';
 import type { Mapping } from '../components/patroni/values.js';
@@ -59,9 +60,18 @@ export function byHand(remedy: string): Edit {
   return { of: 'hand', value: remedy };
 }
 
+/** "`mode: required` under watchdog". Typed as it reads, a key with dots would be another key, which Patroni ignores. */
+export function formatYamlPair(path: readonly string[], value: Value): string {
+  const text = String(value);
+  const typed = /^[\w.]+$|^\[[\w, ]*\]$/.test(text)
+    ? text
+    : stringify(value, { lineWidth: 0, singleQuote: true }).trimEnd();
+  return `\`${path.at(-1)}: ${typed}\`${path.length > 1 ? ` under ${path.slice(0, -1).join('.')}` : ''}`;
+}
+
 /** A person sets keys of a YAML file. `remedy` ends the sentence: where they go, and what puts them in force. */
 export function setByHand(sets: Values, remedy: string): Edit {
-  const pairs = Object.entries(sets).map(([key, value]) => `\`${key}: ${value}\``);
+  const pairs = Object.entries(sets).map(([key, value]) => formatYamlPair(key.split('.'), value));
   return { of: 'hand', value: `set ${new Intl.ListFormat('en-GB').format(pairs)} ${remedy}`, sets };
 }
 

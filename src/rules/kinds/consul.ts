@@ -68,7 +68,7 @@ const healthCheck = fileRule('consul-health-check', (_files, subject) => {
     text: `with the check ${check}, Consul ends Patroni's session as soon as its agent seems dead: ${so}`,
     cause: { of: 'node', path: ['consul', 'checks'] },
     fix: {
-      edits: [byHand('set `consul.checks: []` on each node, and restart each Patroni in a paused cluster')],
+      edits: [byHand('set `checks: []` under consul on each node, and restart each Patroni in a paused cluster')],
       preconditions: [caveat(NO_CHECKS.needs), caveat('Your RTO allows a failover that waits for ttl.')],
       cost: NO_CHECKS.costs,
     },

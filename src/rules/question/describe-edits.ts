@@ -1,4 +1,7 @@
 import { describePort, isOfServers, listenerOf } from '../../cluster/components/haproxy/edit-file.js';
+import { valueAt } from '../../cluster/components/patroni/node-config.js';
+import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
+import { pathsInStack } from '../../deployment/input/edit-stack.js';
 import type { Edit } from '../../cluster/source/edit.js';
 import { formatList } from '../../deployment/describe.js';
 import { findDeployment, type Input } from '../../deployment/input/input.js';
@@ -16,7 +19,8 @@ type ProxyEdit = Edit & { of: 'proxy' };
 export function describeEdits(edits: readonly Edit[], blamed: readonly string[], input: Input): string[] {
   const isDynamic = (edit: Edit): edit is DynamicEdit => edit.of === 'dynamic' && edit.path[0] !== 'pause';
   const ofDynamic = [...grouped(edits.filter(isDynamic), (edit) => describeDynamicPlace(edit, input))].map(
-    ([place, same]) => `Set ${formatList(same.map((one) => describeEdit(input, one)))} ${place}.`,
+    ([place, same]) =>
+      `Set ${formatList(same.map((one) => describeEdit(input, { ...one, path: findPath(one, input).slice(-1) })))} ${place}.`,
   );
   const others = grouped(
     edits.filter((edit) => !isDynamic(edit)),
@@ -31,6 +35,9 @@ export function describeEdits(edits: readonly Edit[], blamed: readonly string[],
     const change =
       (first.of === 'proxy' && describeServers(first, same, input)) ||
       chooseVerb(first) + formatList(describeChanges(input, same));
+    // A stack file has other keys than the files of the nodes.
+    if (!input.imported && input.stackFile && /^(node|hba|unit)$/.test(first.of))
+      return sentence(`${change} in your cluster's own files, and import them again`);
     return sentence(lines.length > 0 ? `${change} (${formatList(lines)})` : change);
   });
   return [...ofDynamic, ...ofOthers];
@@ -67,14 +74,24 @@ function chooseVerb(edit: Edit): string {
   return edit.of === 'hba' || typeof edit.value === 'object' ? 'Put ' : 'Set ';
 }
 
+/** The keys that lead to a setting. A stack file has some under other keys than Patroni. */
+function findPath(edit: DynamicEdit, { imported, stackFile }: Input): readonly string[] {
+  if (imported || !stackFile) return edit.path;
+  const [paths, written] = [pathsInStack(edit), tryPyYaml(stackFile.text)?.value];
+  const usual = edit.path[1] === 'parameters' ? paths[0] : paths.at(-1);
+  return paths.find((path) => valueAt(written, path) !== undefined) ?? usual ?? edit.path;
+}
+
 function describeDynamicPlace(edit: DynamicEdit, input: Input): string {
   const initial = listBootstrapLines(input, edit.path);
   const lines = listLines(input, edit);
   const files = lines.filter((line) => initial.includes(line)).map(dropLine);
   const elsewhere = lines.filter((line) => !initial.includes(line));
+  const parents = findPath(edit, input).slice(0, -1);
+  const under = parents.length > 0 ? `under ${parents.join('.')} ` : '';
   const places = [
-    ...(files.length > 0 ? [`under bootstrap.dcs in ${formatList(files)}`] : []),
-    ...(elsewhere.length > 0 ? [`at ${formatList(elsewhere)}`] : []),
+    ...(files.length > 0 ? [`under ${['bootstrap.dcs', ...parents].join('.')} in ${formatList(files)}`] : []),
+    ...(elsewhere.length > 0 ? [`${under}at ${formatList(elsewhere)}`] : []),
   ];
-  return places.join(', and ') || "in Patroni's dynamic configuration";
+  return places.join(', and ') || `${under}in Patroni's dynamic configuration`;
 }

@@ -48,7 +48,7 @@ export const CASES = {
   'apply-delay-on-one': {
     change: above('data_dir', DELAY, 'db3.yml'),
     rules: ['delayed-candidate'],
-    says: '`tags.nofailover: true` on db3',
+    says: '`nofailover: true` under tags on db3',
   },
   'archive-without-command': {
     change: above('max_connections', "archive_mode: 'on'"),
@@ -344,7 +344,7 @@ export const CASES = {
       above('data_dir', DELAY, 'db2.yml'),
     ),
     rules: ['no-successor'],
-    says: '`tags.failover_priority: 1` on db3',
+    says: '`failover_priority: 1` under tags on db3',
     rulesOut: 'rto',
   },
   'rise-slow': {

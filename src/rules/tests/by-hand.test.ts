@@ -82,7 +82,7 @@ const UNTAG: Steps<UserFiles> = {
   'remove the tag `replicatefrom` from db3, and reload Patroni': edit(drop('replicatefrom', 'db3.yml')),
 };
 const RESET_MARGIN: Steps<UserFiles> = {
-  'set `watchdog.safety_margin: 5` on each node, and restart each Patroni in a paused cluster': setIn('db'),
+  'set `safety_margin: 5` under watchdog on each node, and restart each Patroni in a paused cluster': setIn('db'),
 };
 
 const OF_FILES: Row<UserFiles>[] = [
@@ -297,7 +297,7 @@ const OF_FILES: Row<UserFiles>[] = [
   [
     'late-watchdog',
     vary({ change: all(CASES['watchdog-late'].change, setTimers(30, 10, 10)), objectives: {} }),
-    { 'set `watchdog.safety_margin: 5` on each node, and reload Patroni': setIn('db') },
+    { 'set `safety_margin: 5` under watchdog on each node, and reload Patroni': setIn('db') },
   ],
   [
     'socket-in-data-dir',
@@ -386,11 +386,8 @@ const OF_FILES: Row<UserFiles>[] = [
     'lost-logical-slot',
     plant(LISTED, NO_SLOTS),
     {
-      'set `postgresql.parameters.wal_level: logical` in the dynamic configuration, and restart each PostgreSQL': setIn(
-        'db',
-        'bootstrap',
-        'dcs',
-      ),
+      'set `wal_level: logical` under postgresql.parameters in the dynamic configuration, and restart each PostgreSQL':
+        setIn('db', 'bootstrap', 'dcs'),
     },
   ],
   [

@@ -68,7 +68,7 @@ describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project',
       setup: all(REQUIRED, replace('ttl: 30', '$&\n    synchronous_mode: true')),
       audit: async (change) => warningsOf(await readInput({ paths: [writeTree(composeProject(change))] }), {}),
       steps: {
-        'set `watchdog.mode: automatic` on left and right, and restart Patroni there': (change) =>
+        'set `mode: automatic` under watchdog on left and right, and restart Patroni there': (change) =>
           all(change, replace('mode: required', 'mode: automatic')),
       },
     }));

@@ -132,7 +132,7 @@ it('a health check of the session has a fix', async () => {
     audit,
     rule: 'consul-health-check',
     steps: {
-      'set `consul.checks: []` on each node, and restart each Patroni in a paused cluster': () => ({
+      'set `checks: []` under consul on each node, and restart each Patroni in a paused cluster': () => ({
         section: 'checks: []',
       }),
     },

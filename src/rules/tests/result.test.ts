@@ -166,7 +166,9 @@ describe('a fix', () => {
     const guards = result.causes?.flatMap(({ fixes = [] }) => fixes.flatMap(({ checkFirst = [] }) => checkFirst)) ?? [];
     expect(guards.length).toBeGreaterThan(0);
     for (const guard of guards) expect(text).toContain(guard.replaceAll('`', ''));
-    expect(text).toMatch(/Fix Set tags.nofailover: false on db\d.*yml:\d+.* Then run .* Apply Reload Patroni on db/);
+    expect(text).toMatch(
+      /Fix Set nofailover: false under tags on db\d.*yml:\d+.* Then run .* Apply Reload Patroni on db/,
+    );
   });
 
   it("of etcd's timers has the same lines as its cause", async () => {
