@@ -2,7 +2,7 @@ import { wayOf } from '../../cluster/topology/programs/way.js';
 import { grouped } from '../../core/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../deployment/describe.js';
-import { describeSubjects, isAssumption } from '../../rules/weigh/assumptions.js';
+import { describeOption, describeSubjects, isAssumption } from '../../rules/weigh/assumptions.js';
 import type { Standard } from '../../rules/weigh/standard.js';
 import { absentDrills } from '../drills/registry.js';
 import { limitsOfReleases, limitsOfTables } from '../plan/known-bugs.js';
@@ -56,7 +56,8 @@ export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings
     ...(runs.length > 0 ? [method] : []),
     ...new Map(conditions.map(({ name, text }) => [name, text])).values(),
     ...groupedChanges(changes).map(
-      ({ why, lines }) => `${[...grouped(lines, ({ was }) => was).values()].map(describeSubjects).join(', ')}: ${why}`,
+      ({ why, lines }) =>
+        `${[...grouped(lines, ({ was }) => was).values()].map(describeSubjects).join(', ')}: ${why}${describeOption(lines)}`,
     ),
   ];
 }

@@ -5,6 +5,7 @@ import { isHarmless } from '../../cluster/topology/changes.js';
 import { ChaosError } from '../../core/errors.js';
 import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
+import { describeFate } from '../../verdict/report/changes.js';
 import type { Campaign, Setup } from './campaign.js';
 import type { PlannedCell } from './matrix.js';
 import { planStored } from './plan.js';
@@ -23,7 +24,8 @@ export function summarizeSetup({ scenario: { stack }, topology }: Pick<PlannedCe
     router: topology.routes[route]?.router ?? route,
     ...(hasAddedProxy(stack) && { isProxyAdded: true }),
     differences: differences.map((one) => {
-      const { at, was, why, kind } = one;
+      const { at, was, kind } = one;
+      const why = describeFate(one);
       return { at, was, why, isAssumed: at === 'not known' || kind === 'assumed', isHarmless: isHarmless(one) };
     }),
   };

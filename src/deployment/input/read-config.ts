@@ -1,7 +1,6 @@
 import { statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { UsageError } from '../../core/errors.js';
-import { shellQuoted } from '../../core/shell.js';
+import type { UsageError } from '../../core/errors.js';
 import { readUserText } from '../../core/user-text.js';
 import type { Chosen } from '../../scenario/file/load.js';
 import { hasKeysOf } from '../../scenario/file/other-file.js';
@@ -10,6 +9,7 @@ import { findSources } from '../sources/folder/find-sources.js';
 import { applySubstitutes, importStack, type ImportedStack, type Sources } from '../sources/import-stack.js';
 import { parseImported } from '../sources/parse-imported.js';
 import { addAnswers } from './answers.js';
+import { addSteps } from './config-steps.js';
 import type { Input, Stack } from './input.js';
 import { listPlaces } from './list-places.js';
 import { findSubstitutes, type Provide } from './substitutes.js';
@@ -45,12 +45,12 @@ export async function readConfig(
   asStackFile?: UsageError,
 ): Promise<Input> {
   const given = await addAnswers({ paths }, options.log);
-  const { sources } = await findSources(given).catch(async (error: unknown) => {
-    throw asStackFile && (await looksLikeOurs(paths[0] ?? '')) ? asStackFile : pointToImport(error, paths);
+  const { sources } = await findSources({ ...given, pathOption: '--config' }).catch(async (error: unknown) => {
+    throw asStackFile && (await looksLikeOurs(paths[0] ?? '')) ? asStackFile : addSteps(error, given);
   });
   if (sources.stack !== undefined) return readStackInput(sources.stack);
   const { imported, stack } = await importCluster({ ...given, ...sources }, options).catch((error: unknown) => {
-    throw pointToImport(error, paths);
+    throw addSteps(error, given);
   });
   await options.check?.(imported, stack);
   const file = paths.map((path) => (/^[./]+$/.test(path) ? `${basename(resolve(path))}/` : path)).join(', ');
@@ -62,15 +62,4 @@ async function looksLikeOurs(path: string): Promise<boolean> {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return false;
   const text = await readUserText(path, 'a stack file');
   return hasKeysOf('a stack file', text) || hasKeysOf('a scenario', text);
-}
-
-/** The readers advise options that only `import` and `audit` have. */
-function pointToImport(error: unknown, paths: readonly string[]): unknown {
-  if (!(error instanceof UsageError) || !/ --[a-z]/.test(`${error.message} ${error.hint ?? ''}`)) return error;
-  const hint = [
-    error.hint,
-    'Such options belong to `import`. Add them to this command, and then use --config stack.yaml:',
-    `  patroni-chaos import ${paths.map(shellQuoted).join(' ')} -o stack.yaml`,
-  ];
-  return new UsageError(error.message, { code: error.code, hint: hint.filter(Boolean).join('\n'), cause: error });
 }

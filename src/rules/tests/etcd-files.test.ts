@@ -219,7 +219,7 @@ describe('the way from Patroni to etcd', () => {
     [
       'a unit that names another file',
       [['etcd', /.*/s, '[Service]\nExecStart=/bin/etcd --config-file /e']],
-      'as --etcd FILE dcs',
+      'was not given dcs',
     ],
     [
       'Raft',

@@ -1,5 +1,5 @@
 import type { Assumption } from '../../cluster/source/origin.js';
-import type { Change } from '../../cluster/topology/changes.js';
+import { isHarmless, type Change } from '../../cluster/topology/changes.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../deployment/describe.js';
 import { describeStep } from './next-steps.js';
@@ -13,8 +13,13 @@ export function isAssumption({ kind }: Change): boolean {
 /** One line for each thing that the import has assumed, however many lines of the files it is about. */
 export function assumptionsOf(changes: readonly Change[]): string[] {
   return groupedChanges(changes.filter(isAssumption)).map(
-    ({ why, lines }) => `${describeSubjects(lines)}: ${why.replace(/^assumed: /, '')}`,
+    ({ why, lines }) => `${describeSubjects(lines)}: ${why.replace(/^assumed: /, '')}${describeOption(lines)}`,
   );
+}
+
+/** "; settle it with --etcd FILE". A difference that is not harmless gets its step from `chooseStep`. */
+export function describeOption([first]: readonly Change[]): string {
+  return first?.option && isHarmless(first) ? `; settle it with ${first.option}` : '';
 }
 
 /** "server db1 and server db2 (haproxy.cfg:10 and 3 more)" */

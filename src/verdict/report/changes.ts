@@ -1,7 +1,7 @@
 import type { Change as StackChange } from '../../cluster/topology/changes.js';
 import { formatCount } from './format.js';
 
-type Shown = Pick<StackChange, 'at' | 'was' | 'why' | 'routine'>;
+type Shown = Pick<StackChange, 'at' | 'was' | 'why' | 'routine' | 'option'>;
 type Differences = readonly Shown[];
 
 /** The differences that can change a result, by what became of them, in the order of the first of each kind. */
@@ -9,6 +9,17 @@ export function groupedChanges<T extends Shown>(all: readonly T[]): { why: strin
   const changes = all.filter(({ routine }) => !routine);
   const reasons = [...new Set(changes.map(({ why }) => why))];
   return reasons.map((why) => ({ why, lines: changes.filter((change) => change.why === why) }));
+}
+
+/** What became of a difference, for a command with `--config`. The option that settles it is another command's. */
+export function describeFate({ why, option }: Pick<StackChange, 'why' | 'option'>): string {
+  if (!option?.startsWith('--')) return why;
+  return `${why}; settle it with patroni-chaos ${option.startsWith('--dsn') ? 'audit' : 'import'} ${option}`;
+}
+
+/** The rows of a table of differences. */
+export function tabulateChanges(changes: Differences): string[][] {
+  return groupedChanges(changes).flatMap(({ lines }) => lines.map((one) => [one.at, one.was, describeFate(one)]));
 }
 
 /** One line for all other differences; empty without any. */

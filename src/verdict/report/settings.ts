@@ -1,6 +1,6 @@
 import { describeFault } from '../measure/describe-fault.js';
 import type { RunResult } from '../explain/run-result.js';
-import { countChanges, formatRoutineChanges, groupedChanges } from './changes.js';
+import { countChanges, formatRoutineChanges, tabulateChanges } from './changes.js';
 import { soft, type Block, type Section } from './document/model.js';
 import { count, describeMachine, duration, formatCount } from './format.js';
 import type { FaultSummary } from '../measure/results.js';
@@ -43,11 +43,11 @@ function describeHarness(result: RunResult): Block {
 
 /** The notes of an import name the options of `import` and `audit`. */
 const ANSWERING =
-  'The options in this table are not those of `run`. Put the missing files into the folder that you give to `--config`, or write the option as a line of audit-answers.yaml there, such as `--nodes: 3`, `--running patroni: 4.0.4` or `--show-config: dynamic.yml`.';
+  'You can also settle these without `import`. Put the missing files into the folder that you give to `--config`, or write the option as a line of audit-answers.yaml there, such as `--nodes: 3`, `--running patroni: 4.0.4` or `--show-config: dynamic.yml`.';
 
 /** What differs from the user's own configuration. */
 function listDifferences({ changes = [], projectOptions, userOptions }: RunResult): Section {
-  const cells = groupedChanges(changes).flatMap(({ lines }) => lines.map(({ at, was, why }) => [at, was, why]));
+  const cells = tabulateChanges(changes);
   return {
     title: countChanges(changes, projectOptions !== undefined),
     foldedIn: ['html', 'markdown', 'terminal'],

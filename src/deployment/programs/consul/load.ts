@@ -21,7 +21,10 @@ export function parseConsulAgents(source: Source, nodes: readonly Section[], fin
   if (usedDcsSection(...nodes.map(({ values }) => values)) !== consulModel.name) return {};
   const voters = (source.hosts?.dcsMembers ?? source.dcsHosts)?.length;
   if (voters === undefined) {
-    findings.assume("Consul's agents", 'Patroni asks a client agent, and no server; --ssh reads that', PREMISE);
+    findings.assume("Consul's agents", 'Patroni asks a client agent, and no server', {
+      kind: 'premise',
+      option: '--ssh HOSTS',
+    });
     return {};
   }
   const servers = (source.dcsAgents ?? []).flatMap((agent) => readServer(agent) ?? []);

@@ -145,8 +145,14 @@ function excerpts(
 ): Written[][] {
   const [first] = sources;
   if (!first?.[0]) return [];
-  const why = 'assumed: a file that was not given has addresses that work; --etcd FILE takes it';
-  findings.changes.push({ at: placeOf(first[0]), was: "etcd's addresses", why, kind: 'premise' });
+  const why = 'assumed: a file that was not given has addresses that work';
+  findings.changes.push({
+    at: placeOf(first[0]),
+    was: "etcd's addresses",
+    why,
+    kind: 'premise',
+    option: '--etcd FILE',
+  });
   const isInSettings = (one: Written): boolean =>
     [...TIMERS, 'name', 'data-dir'].includes(flagOf(one) ?? '') ||
     /^(initial-cluster|discovery)/.test(flagOf(one) ?? '');
@@ -171,8 +177,8 @@ function wholeFiles(
   if (given < members.length)
     findings.assume(
       'the other files of etcd',
-      `like the first, for ${members.length - given} of ${members.length} members; give --etcd once for each`,
-      { kind: 'premise' },
+      `like the first, for ${members.length - given} of ${members.length} members`,
+      { kind: 'premise', option: '--etcd FILE for each member' },
     );
   const files = members.map((member) => {
     const source = member.source ?? model?.source?.filter((one) => intendedFlag(one) !== 'force-new-cluster') ?? [];

@@ -13,7 +13,6 @@ import type { MemberSource } from './members.js';
 import { parseEtcdLaunch, placeOf, TIMERS, type EtcdSource, type Written } from './source.js';
 import type { SettingOverrides } from '../../../cluster/components/settings.js';
 import { placeMembers } from './instances.js';
-import { PREMISE } from '../../../cluster/components/patroni/source/reasons.js';
 
 export type ParsedEtcd = readonly MemberSource[];
 
@@ -109,7 +108,10 @@ export function readStackEtcd({ stack: { programs = [] }, releases, locate }: St
 /** The timers that the bounds and a game day go by. No file of Patroni has them. */
 function readTimers(sources: readonly EtcdSource[], findings: Findings): SettingOverrides {
   if (sources.length === 0)
-    findings.assume("etcd's heartbeat and election", "etcd's defaults, 100 ms and 1 s; --etcd FILE has yours", PREMISE);
+    findings.assume("etcd's heartbeat and election", "etcd's defaults, 100 ms and 1 s", {
+      kind: 'premise',
+      option: '--etcd FILE',
+    });
   const refuse = (setting: Written | undefined, expected: string): void => {
     findings.problems.add(`${setting?.path}:${setting?.line}:1: expected ${expected}: etcd does not start with that`);
   };

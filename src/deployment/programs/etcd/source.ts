@@ -85,7 +85,7 @@ export async function parseEtcdLaunch(launch: Launch): Promise<ParsedLaunch> {
       was: "etcd's settings",
       why: partial
         ? 'left out: a line whose text is not known'
-        : `left out: give the file that it ${named ? 'names' : 'starts etcd with'} as --etcd FILE`,
+        : `left out: the file that it ${named ? 'names' : 'starts etcd with'} was not given`,
       ...{ kind: 'unread', affects: 'dcs', name: 'etcd-settings', option: '--etcd FILE' },
     });
   const parsed = { settings: isUnread ? [] : settings.flatMap((one) => replaceUnknown(one, differences)), differences };

@@ -108,7 +108,7 @@ export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
   if (isApart)
     findings.assume(
       'client route',
-      'the virtual IP, at which HAProxy does not listen; leave out --vip-manager for HAProxy',
+      "the virtual IP, at which HAProxy does not listen; leave out vip-manager's file to test HAProxy",
       { kind: 'premise' },
     );
   const entrance: BindSite['entrance'] = isBehindPooler ? 'pooler' : hasAddress && !isApart ? 'virtual-ip' : 'direct';

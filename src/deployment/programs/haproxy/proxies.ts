@@ -95,7 +95,7 @@ export function resolveCheckPort(
 const NO_POOLER: Change = {
   at: 'not known',
   was: "HAProxy forwards to PgBouncer's usual port",
-  why: 'assumed: PostgreSQL itself; --pgbouncer FILE puts a PgBouncer beside each node',
+  why: 'assumed: it reaches PostgreSQL itself, since no pgbouncer.ini was given',
   ...UNSEEN_POOLER,
 };
 
@@ -106,7 +106,7 @@ function chosenPorts({ write, read, others, reading: { via = [], pooler } }: Hap
   if (rivals.length === 0) return [];
   const isByPooler = pooler && [write, read].every((one) => isPooled(one, pooler));
   const chosen = `${write.port} for writes and ${read.port} for reads${isByPooler ? ', both with PgBouncer' : ''}`;
-  const why = `assumed: ${chosen}, not ${rivals.map(({ port }) => port).join(' or ')}; --via PORT chooses`;
+  const why = `assumed: ${chosen}, not ${rivals.map(({ port }) => port).join(' or ')}`;
   return [{ at: 'not known', was: "the applications' ports", why, kind: 'premise', option: '--via PORT' }];
 }
 

@@ -54,12 +54,11 @@ export function assumedConditions(source: HaproxySource): Change[] {
     // Its arguments may be secrets.
     const names = new Set(lines[condition.line - 1]?.replace(/#.*/, '').match(/\b[a-z_]+(?=\()/g));
     const isOfRelease = [...names].some((name) => name.startsWith('version_'));
-    const hint = isOfRelease ? '; --running haproxy=X.Y.Z names your release' : '; --env-file FILE has your variables';
     const isOfBuild = [...names].some((name) => !/^(version_|str|defined)/.test(name));
     return {
       at: shortPlace(source, condition.line),
       was: `the condition ${[...names].join(', ')}`.trim(),
-      why: `assumed: ${condition.isMet ? 'true' : 'false'}, as for Debian's HAProxy${isOfBuild ? '' : hint}`,
+      why: `assumed: ${condition.isMet ? 'true' : 'false'}, as for Debian's HAProxy`,
       ...(bearsOnWrites(condition, source, lines)
         ? { kind: 'assumed', affects: 'way', name: '.if' }
         : { kind: 'unused' }),

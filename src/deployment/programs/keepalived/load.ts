@@ -50,7 +50,7 @@ export function resolveKeepalived(all: readonly ParsedKeepalived[], context: Vip
     (absent.size === 2 && !peers.some((host) => hosts.nodes.includes(host)));
   if (!lacksProxy) return placed.map((one) => toInstance(one, resolveConfig(one, peers, context)));
   findings.changes.length = noted;
-  const why = 'left out: its address leads to a proxy whose file was not given; add --haproxy or --pgbouncer';
+  const why = 'left out: its address leads to a proxy whose file was not given';
   note(findings, first, { was: 'keepalived', why, kind: 'left-out', option: '--haproxy FILE' });
   return [];
 }

@@ -55,8 +55,10 @@ export function takeDcs(
   if (found.length === 0)
     findings.assume(
       'DCS',
-      `3 × etcd; ${nodes.length === 0 ? '--patroni FILE names it' : 'the file names none'}`,
-      nodes.length === 0 ? PREMISE : { kind: 'assumed', affects: 'dcs', name: 'dcs', option: '--env-file FILE' },
+      nodes.length === 0 ? '3 × etcd' : '3 × etcd; the file names none',
+      nodes.length === 0
+        ? { ...PREMISE, option: '--patroni FILE' }
+        : { kind: 'assumed', affects: 'dcs', name: 'dcs', option: '--env-file FILE' },
     );
   const etcd = found[0]?.name.startsWith('etcd') === false ? [] : given;
   const { title = '', timing } =

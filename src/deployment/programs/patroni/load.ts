@@ -271,15 +271,16 @@ function noteUnknown(
   if (countsFiles)
     findings.assume(
       'number of nodes',
-      `${files > 1 ? 'one for each file' : 'three'}; give --patroni once for each node`,
-      isGuess ? { kind: 'assumed', affects: 'promotion', name: 'node-count', option: THREE_NODES.option } : PREMISE,
+      files > 1 ? 'one for each file' : 'three',
+      isGuess
+        ? { kind: 'assumed', affects: 'promotion', name: 'node-count', option: THREE_NODES.option }
+        : { ...PREMISE, option: '--patroni FILE for each node' },
     );
   if (files > 0 && (files < members || isGuess))
-    findings.assume(
-      "the other nodes' files",
-      'the same, but for addresses, tags and recovery_conf; give --patroni once for each node',
-      PREMISE,
-    );
+    findings.assume("the other nodes' files", 'the same, but for addresses, tags and recovery_conf', {
+      kind: 'premise',
+      option: '--patroni FILE for each node',
+    });
   if (rest === undefined && haproxy !== undefined && files > 1 && files < members)
     findings.assume(
       'number of nodes',
@@ -287,7 +288,7 @@ function noteUnknown(
       PREMISE,
     );
   if (rest === undefined && running?.patroni === undefined && running?.postgresql === undefined)
-    findings.assume('versions', "yours behave as the twin's; --running names yours", PREMISE);
+    findings.assume('versions', "yours behave as the twin's", { kind: 'premise', option: '--running patroni=VERSION' });
   return isGuess ? THREE_NODES : undefined;
 }
 

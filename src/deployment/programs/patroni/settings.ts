@@ -23,7 +23,6 @@ import { takeWatchdog, type ImportedWatchdog } from './watchdog.js';
 import {
   leaveUntested,
   omit,
-  PREMISE,
   OWN,
   explainKey,
   explainParameter,
@@ -137,11 +136,11 @@ function chooseDynamic(files: readonly Section[], current: Section | undefined, 
     .filter(({ keys }) => keys.length > 0);
   const chosen = current ?? initial[0];
   if (!chosen) {
-    findings.assume('dynamic configuration', "Patroni's defaults; --show-config FILE has yours", PREMISE);
+    findings.assume('dynamic configuration', "Patroni's defaults", { kind: 'premise', option: '--show-config FILE' });
     return new Section({}, () => ({ at: 'not known', exact: 'not known' }), findings);
   }
   if (!current)
-    findings.assume('later edits of bootstrap.dcs', 'none; --show-config FILE has what is in force', PREMISE);
+    findings.assume('later edits of bootstrap.dcs', 'none', { kind: 'premise', option: '--show-config FILE' });
   const { at } = chosen.place();
   for (const other of initial.filter(({ values }) => !isDeepStrictEqual(values, chosen.values))) {
     const keys = listDifferingKeys(readEffective(other), readEffective(chosen));

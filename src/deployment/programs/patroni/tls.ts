@@ -59,7 +59,8 @@ export function takeTls(
     'they are valid, and accepted wherever they are checked; the twin has its own',
     PREMISE,
   );
-  if (nodes.length === 0) findings.assume('TLS of other servers', 'none; --patroni FILE has your settings', PREMISE);
+  if (nodes.length === 0)
+    findings.assume('TLS of other servers', 'none', { kind: 'premise', option: '--patroni FILE' });
   // Where a file has the rest of the section, a rule warns of it.
   const listens = nodes.some(({ values }) => valueAt(values, ['restapi', 'listen']) !== undefined);
   if (check && nodes.length > 0 && !listens && !nodes.some(hasRestTls) && rest?.tls === undefined)

@@ -157,7 +157,7 @@ function placeSources(sources: readonly PgbouncerSource[], context: Context): Pl
     ...copies,
   ];
   if (placed.some(({ host }) => host.origin.kind === 'assumption'))
-    findings.assume("PgBouncer's hosts", `${model.where}; --ssh finds them`, { kind: 'premise' });
+    findings.assume("PgBouncer's hosts", model.where, { kind: 'premise', option: '--ssh HOSTS' });
   return model.launch.host
     ? placed
     : placed.toSorted((a, b) => wanted.indexOf(a.host.value) - wanted.indexOf(b.host.value));

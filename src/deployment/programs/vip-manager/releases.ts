@@ -39,18 +39,14 @@ export function chooseRelease(
     const typed =
       kind === 'left-out' || kind === 'changed'
         ? ({ affects: 'way', name: 'vip-manager' } as const)
-        : { routine: false };
+        : { routine: false, ...(stated === undefined && { option: '--running vip-manager=VERSION' }) };
     context.findings.changes.push({ at, was, why, kind, ...typed });
     return { version, isRunnable: kind !== 'left-out' };
   };
   // Only the image of a node that uses Consul has the release for Consul.
   if (own === undefined || (asksAgent(dcsType) && (context.proxy || section !== dcsType)))
     return differ('left out: the twin has no release of it for this DCS and these versions', 'left-out');
-  if (isOnApi2)
-    return differ(
-      "assumed: 1.x, since later ones do not see Patroni's keys in etcd's v2 API; --running names yours",
-      'premise',
-    );
+  if (isOnApi2) return differ("assumed: 1.x, since later ones do not see Patroni's keys in etcd's v2 API", 'premise');
   const asksPatroni = dcsType === 'patroni';
   const loss = asksPatroni ? 'Patroni does not answer' : 'the DCS has no leader';
   // Release 1 gives it up at each error, as 5 does.
@@ -60,8 +56,7 @@ export function chooseRelease(
   const later = asksPatroni
     ? ''
     : `; ${STRICT_RELEASE} gives it up, which defeats failsafe_mode unless dcs-type is patroni`;
-  if (stated === undefined)
-    return differ(`assumed: as ${own}, which ${keeps(own)}${later}; --running names yours`, 'equivalent');
+  if (stated === undefined) return differ(`assumed: as ${own}, which ${keeps(own)}${later}`, 'equivalent');
   if (dropsIn(stated) !== dropsIn(own))
     return differ(
       `changed: the twin has ${own}, which ${keeps(own)}, and yours does not`,

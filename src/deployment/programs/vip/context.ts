@@ -71,7 +71,7 @@ export function addCopies<Item extends Omit<Placed, 'owner'>>(
   // A node without any file is a copy as a whole, which is a premise of the audit already.
   const isPremise = others.every((host) => hosts.nodes.includes(host) && !hosts.network.machine(host).file);
   const typed = { kind: 'assumed', affects: 'way', name: `${name}-copies`, option } as const;
-  findings.assume(subject, `${assumed}; give --${name} once for each host`, isPremise ? { kind: 'premise' } : typed);
+  findings.assume(subject, assumed, isPremise ? { kind: 'premise', option: `${option} for each host` } : typed);
   const origin = { kind: 'assumption', subject, assumed, option } as const;
   return [...own, ...others.map((value) => ({ ...last, host: { value, origin } }))];
 }

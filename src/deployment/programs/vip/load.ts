@@ -115,11 +115,10 @@ export function resolveVirtualIp(loading: Loaded): VirtualIpDeployment {
   const vipManager = resolveVipManagers(parsed.vipManager, release?.version, context);
   const hasPath = context.proxy !== undefined || parsed.keepalived.length + parsed.vipManager.length > 0;
   if (!hasPath && context.poolerPort === undefined)
-    findings.assume(
-      'client route',
-      "libpq's list of all nodes; --haproxy, --keepalived or --vip-manager FILE has yours",
-      { kind: 'premise' },
-    );
+    findings.assume('client route', "libpq's list of all nodes, since no file of a proxy or a virtual IP was given", {
+      kind: 'premise',
+      option: '--haproxy FILE',
+    });
   return {
     keepalived,
     vipManager,

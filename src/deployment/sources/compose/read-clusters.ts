@@ -304,9 +304,9 @@ function listUnread(launch: ContainerLaunch): Unread[] {
 function explainMissingFiles(nodes: readonly ContainerLaunch[], place: Project['place']): UsageError {
   const { service, unread: [cause] = [] } = nodes[0] ?? {};
   const where = formatFlags({ ...place, map: [] }) || '--ssh HOSTS';
-  const hint = `Let the audit read the running cluster. This changes nothing:\npatroni-chaos audit ${where} --static\nOr give the file of each node with --patroni.`;
+  const hint = `Or let the audit read the running cluster. This changes nothing:\n  patroni-chaos audit ${where} --static`;
   return new UsageError(
-    `${cause?.path}:${cause?.line}:1: expected the patroni.yml of ${service?.name} in the repository, got none (${cause?.name}: ${cause?.why})`,
+    `${cause?.path}:${cause?.line}:1: expected the patroni.yml of ${service?.name} in its mounts or its build, got none (${cause?.name}: ${cause?.why})`,
     { code: 'NOTHING_TO_IMPORT', hint },
   );
 }

@@ -15,6 +15,7 @@ import {
   type Leave,
   type TakenFile,
 } from './file-list.js';
+import { offerNodeFiles } from './offer-files.js';
 import { isPlainTemplate } from './drafts.js';
 import { describeUnreadPatroni, findUnreadDynamicConfig } from './unread-patroni.js';
 import { isFile } from './walk.js';
@@ -32,6 +33,8 @@ export type FileOptions = Partial<Record<FileKind, string | readonly string[] | 
   paths?: readonly string[] | undefined;
   /** The scope of the cluster to read, where they have several. */
   cluster?: string | undefined;
+  /** What the command needs before each path, for its hints. */
+  pathOption?: '--config';
   inventory?: string | readonly string[] | undefined;
   extraVars?: Repository['extraVars'];
   url?: string | undefined;
@@ -158,7 +161,7 @@ async function askTools(
   if (!deployed || (namesNodes && nodeFiles.length === 0)) return undefined;
   // A running Patroni tells of its nodes itself.
   if (deployed.unconfigured && url !== undefined) return undefined;
-  if (deployed.unconfigured) throw deployed.unconfigured.error;
+  if (deployed.unconfigured) throw await offerNodeFiles(project, deployed.unconfigured.error, found, options);
   const others = PROGRAM_KINDS.flatMap(({ name }) => {
     const paths = name === 'patroni' ? [] : listGiven(name, project, found, options);
     return paths.length > 0 ? { name, paths } : [];

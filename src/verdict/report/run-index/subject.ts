@@ -1,7 +1,7 @@
 import { describeUnsupportedPair } from '../../../cluster/components/patroni/versions.js';
 import { formatObjective } from '../../../scenario/file/user-options.js';
 import type { RunResult } from '../../explain/run-result.js';
-import { countChanges, formatRoutineChanges, groupedChanges } from '../changes.js';
+import { countChanges, formatRoutineChanges, tabulateChanges } from '../changes.js';
 import { coded, small, strong, type Block, type Row, type Section } from '../document/model.js';
 import { formatProfile, formatVersions } from '../format.js';
 
@@ -89,7 +89,7 @@ function describeLimits(result: RunResult): string {
 export function listDifferences(results: readonly RunResult[]): Section {
   const byConfiguration = new Map(results.map((result) => [nameConfiguration(result), result.changes ?? []]));
   const blocks = [...byConfiguration].map(([name, changes]): Block => {
-    const cells = groupedChanges(changes).flatMap(({ lines }) => lines.map(({ at, was, why }) => [at, was, why]));
+    const cells = tabulateChanges(changes);
     return (
       changes.length > 0 && [
         byConfiguration.size > 1 && strong(name),

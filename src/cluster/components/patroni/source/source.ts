@@ -26,7 +26,8 @@ export function mergedSection(texts: readonly SourceFile[], env: readonly EnvEnt
   const values = files.map((file) => file.values).reduce(patched, {});
   for (const file of files.filter(({ values: { name } }) => typeof name === 'string' && name !== values['name']))
     file.note('name', {
-      why: 'left out: a directory is one node, and its last file wins; give --patroni once for each node',
+      why: 'left out: a directory is one node, and its last file wins',
+      option: '--patroni FILE for each node',
       kind: 'ignored',
     });
   const fileWith = (path: readonly string[]): Section | undefined =>

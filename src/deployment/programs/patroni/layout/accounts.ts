@@ -5,7 +5,6 @@ import { placeholderIn } from '../../../../cluster/source/placeholders.js';
 import type { Findings, Section } from '../../../../cluster/source/section.js';
 import { decidedText } from '../../../../cluster/source/addresses.js';
 import type { StandIns } from '../../../stand-ins.js';
-import { PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
 
 const OWN_NAMES = { superuser: 'postgres', replication: 'replicator', rewind: 'rewinder' } as const;
 export type Role = keyof typeof OWN_NAMES;
@@ -43,11 +42,10 @@ export class Accounts {
       roles.filter((each) => this.nameOf(one, each) === name).map((each) => passwordIn(accountIn(one, each))),
     );
     if (passwords[0] === undefined && (role === 'rest' || !lacksPassword(file, role)))
-      this.findings.assume(
-        'passwords that the files lack',
-        'the right ones come from the environment; --env-file FILE',
-        PREMISE,
-      );
+      this.findings.assume('passwords that the files lack', 'the right ones come from the environment', {
+        kind: 'premise',
+        option: '--env-file FILE',
+      });
     return { user, password: this.standIns.numberOf('password', passwords.find(Boolean) ?? `\0${user}`) };
   }
 

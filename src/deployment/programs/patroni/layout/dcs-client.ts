@@ -27,11 +27,10 @@ export function takeDcsClient(
   if (!file || !api || (api === 3 && !hasEtcdFiles)) return undefined;
   locate('dcsClient', file.place(name));
   if (!hasEtcdFiles) {
-    findings.assume(
-      "etcd's v2 API",
-      'it is on, which requires enable-v2 since etcd 3.4; --etcd FILE has your setting',
-      PREMISE,
-    );
+    findings.assume("etcd's v2 API", 'it is on, which requires enable-v2 since etcd 3.4', {
+      kind: 'premise',
+      option: '--etcd FILE',
+    });
     return { api };
   }
   const section = file.section(name);

@@ -73,9 +73,9 @@ export function takeDcsMembers(
       routine: false,
     });
   const [name] = network.machines.flatMap((one) => dcsName(one) ?? []);
-  const hint = name?.startsWith('etcd') ? '; --etcd FILE has them' : '';
+  const hint = name?.startsWith('etcd') && { option: '--etcd FILE' };
   if (!isDeclared && longest < 2 && name !== undefined)
-    findings.assume('members of the DCS', `${size ?? USUAL_SIZE}${hint}`, PREMISE);
+    findings.assume('members of the DCS', `${size ?? USUAL_SIZE}`, { ...PREMISE, ...hint });
   const members = found.slice(0, MOST_NODES);
   const place = declared?.place ?? listings[0]?.place;
   if (place) for (const setting of ['dcsNodes', 'sharedHosts']) standIns.locate(setting, place);
@@ -146,7 +146,11 @@ function listingOf(machine: Machine, network: Network): Listing | undefined {
   const placeholder = placeholderIn(written.join());
   if (placeholder !== undefined && (written.length === 1 || placeholder.includes(','))) {
     if (key === 'hosts')
-      section.note(key, { why: 'not filled in: give the variable with --env-file', ...PREMISE }, placeholder);
+      section.note(
+        key,
+        { why: 'assumed: it names the members of the DCS once it is filled in', ...PREMISE, option: '--env-file FILE' },
+        placeholder,
+      );
     return undefined;
   }
   const list = [...new Set([...listOf(section.values['self_addr']), ...written])];

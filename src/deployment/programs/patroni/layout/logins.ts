@@ -3,7 +3,7 @@ import { REWIND_SWITCHES } from '../../../../cluster/components/patroni/dynamic-
 import { isTruthy, parseBoolean, scalarText } from '../../../../cluster/components/patroni/values.js';
 import { accountIn, lacksPassword, pathOfAccount, ROLES, type Role } from './accounts.js';
 import { hasUnseenSettings, parameterIn, sectionWith, type NodeContext } from './context.js';
-import { leaveUntested, PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
+import { leaveUntested } from '../../../../cluster/components/patroni/source/reasons.js';
 
 /** What pg_hba sees of a connection. `from` is a node, `loopback` or `socket`. */
 interface Attempt {
@@ -95,11 +95,10 @@ export function settleLogins(layout: Layout, context: NodeContext): void {
         affects: used.every(({ purpose }) => purpose === 'rewind') ? 'rejoin' : 'promotion',
       });
     else if (used.length > 0 || !layout.nodes[node]?.postgres?.hba)
-      context.findings.assume(
-        'passwords that the files lack',
-        'the right ones come from the environment; --env-file FILE',
-        PREMISE,
-      );
+      context.findings.assume('passwords that the files lack', 'the right ones come from the environment', {
+        kind: 'premise',
+        option: '--env-file FILE',
+      });
   }
 }
 

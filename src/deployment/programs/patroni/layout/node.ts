@@ -60,7 +60,7 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
       affects: 'promotion',
     });
   else if (!announces)
-    findings.assume('connect_address', 'each node announces its own; --env-file FILE fills in variables', PREMISE);
+    findings.assume('connect_address', 'each node announces its own', { kind: 'premise', option: '--env-file FILE' });
   const isForwarded = network.isForwarded(machine, service);
   if (isForwarded)
     section.note('connect_address', { why: 'assumed: it is forwarded to the address and port of listen', ...PREMISE });
