@@ -33,6 +33,8 @@ export interface ProgramsInForce {
     vipManagerIntervalMs?: number;
     /** By the user's own files: the pause between two looks, and the time from a good one until it has the address. */
     admission?: { intervalMs: number; confirmMs: number };
+    /** Only in an estimate: how long the user's keepalived takes to follow a new leader, and to leave a failed holder. */
+    keepalived?: { followMs: number; leaveMs: number };
     /** It is not known whether the user's vip-manager watches etcd, or polls it. */
     isReleaseUnknown?: true;
   };

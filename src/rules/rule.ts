@@ -8,6 +8,7 @@ import type { ConfigurationName } from '../cluster/topology/changes.js';
 import type { Sign } from '../history/no-cluster.js';
 import type { ClusterState } from './cluster-state.js';
 import type { Configuration, Promises } from '../verdict/hazards/promises.js';
+import type { TimedConfiguration } from '../verdict/model/adviser.js';
 import type { HarmKind } from '../verdict/hazards/harms.js';
 import type { CheckName } from '../verdict/checks/index.js';
 
@@ -31,7 +32,7 @@ export interface Objectives {
 
 /** What rules look at. `audit` takes it from files, `watch` from a running cluster. */
 export interface Subject {
-  configuration: Configuration;
+  configuration: TimedConfiguration;
   promises: Promises;
   objectives: Objectives;
   /** The dynamic configuration as it is written, before Patroni makes it fit. */
@@ -149,6 +150,8 @@ export interface Warning {
   isEstimate?: boolean | undefined;
   /** The longest outage that it foretells. */
   outageMs?: number;
+  /** The same after its fix. */
+  fixedOutageMs?: number | undefined;
   /** It can cause an outage beyond the RTO that no drill shows, so the forecast has the RTO at risk. */
   canMissRto?: true;
   /** No setting reaches that objective. */

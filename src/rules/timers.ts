@@ -1,20 +1,7 @@
 import type { Edit } from '../cluster/source/edit.js';
 import { RETRIES_IN_TTL } from '../verdict/hazards/promises.js';
+import { LEAST_LOOP_S, timersOf, type Timers } from '../verdict/model/patroni-timers.js';
 import type { Subject } from './rule.js';
-
-/** In seconds. */
-export interface Timers {
-  ttl: number;
-  loop_wait: number;
-  retry_timeout: number;
-}
-
-/** No fix makes Patroni ask the DCS more often. */
-export const LEAST_LOOP_S = 2;
-
-export function timersOf({ ttlMs, loopWaitMs, retryTimeoutMs }: NonNullable<Subject['stored']>['storedTimes']): Timers {
-  return { ttl: ttlMs / 1000, loop_wait: loopWaitMs / 1000, retry_timeout: retryTimeoutMs / 1000 };
-}
 
 /** Makes room for the retries: first by a shorter loop_wait, then by a longer ttl. */
 export function withMargin({ ttl, loop_wait: loop, retry_timeout: retry }: Timers): Timers {

@@ -4,7 +4,10 @@ type Core = 'leader-kill' | 'leader-stop' | 'leader-network-loss' | 'patroni-kil
 /** Rows of the acceptance test that only some set-ups run. */
 type Further = 'haproxy-kill' | 'replica-promoted';
 
-type Scenario = Core | Further;
+/** Failures in which no leader key expires. */
+type Tight = 'postmaster-kill' | 'switchover' | 'replica-network-loss';
+
+type Scenario = Core | Further | Tight;
 
 /** A line of the files that match `file`, or a setting that they lack. */
 export type Line = { file: RegExp; text: string } | { lacks: string };
@@ -39,6 +42,8 @@ export interface Setup {
   sound: Readonly<Record<Core, Answer> & Partial<Record<Further, Answer>>>;
   /** It makes `leader-kill` fail. The deciding line is the changed one, unless `line` names another. */
   mistake: Mistake;
+  /** Limits that the sound files miss because of their timers. */
+  tight?: Partial<Record<Tight, Required<Omit<Answer, 'verdict'>>>>;
 }
 
 /** One run of the table. */
@@ -49,10 +54,12 @@ export interface Cell extends Required<Answer> {
   scenario: Scenario;
   router: string;
   mistake?: Mistake;
+  /** The verdict of the same question after the result's fix. Absent: the fix is not followed. */
+  afterFix?: Answer['verdict'];
 }
 
 export function listCells(table: Readonly<Record<string, Setup>>): Cell[] {
-  return Object.entries(table).flatMap(([setup, { sound, mistake, ...shared }]): Cell[] => [
+  return Object.entries(table).flatMap(([setup, { sound, mistake, tight = {}, ...shared }]): Cell[] => [
     ...Object.entries(sound).map(([scenario, answer]) => ({
       ...shared,
       ...answer,
@@ -69,6 +76,16 @@ export function listCells(table: Readonly<Record<string, Setup>>): Cell[] {
       verdict: 'fail',
       outage: mistake.outage,
       line: mistake.line ?? { file: mistake.file, text: mistake.to },
+      afterFix: sound['leader-kill'].verdict,
     },
+    ...Object.entries(tight).map(([scenario, answer]): Cell => ({
+      ...shared,
+      ...answer,
+      name: `${setup}/${scenario}`,
+      setup,
+      scenario: scenario as Scenario,
+      verdict: 'fail',
+      afterFix: 'pass',
+    })),
   ]);
 }

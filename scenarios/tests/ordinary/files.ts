@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Cell } from './cell.js';
 
@@ -12,6 +13,16 @@ export function readFiles({ setup, mistake }: Pick<Cell, 'setup' | 'mistake'>): 
     return mistake?.file.test(path) ? text.replaceAll(mistake.from, mistake.to) : text;
   };
   return new Map(paths.filter((path) => statSync(join(folder, path)).isFile()).map((path) => [path, read(path)]));
+}
+
+/** Writes the files of a cell into a new folder, and returns that. */
+export function writeFiles(cell: Cell): string {
+  const folder = join(mkdtempSync(join(tmpdir(), 'ordinary-')), cell.setup);
+  for (const [path, text] of readFiles(cell)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  }
+  return folder;
 }
 
 /** Returns the ways in which a result can name the deciding line: `db2.yml:10`, or the setting that the files lack. */

@@ -14,6 +14,8 @@ import { listCells, type Answer, type Line, type Setup } from './cell.js';
  * - A killed Patroni is back within seconds, and PostgreSQL goes on meanwhile.
  * - A killed HAProxy costs a new connection if clients have another. Otherwise it costs its restart and one check.
  * - A replica that is promoted by hand gets no write through HAProxy, whose check asks for the leader key.
+ * - A crashed PostgreSQL costs at most loop_wait + 3 s + the route's time, and a switchover as much as a stopped leader.
+ * - A silent synchronous standby costs at least ttl − loop_wait, and at most ttl + loop_wait + 2 s.
  * - Without a quorum, the leader stays writable only in failsafe mode.
  */
 
@@ -78,6 +80,10 @@ const TABLE: Readonly<Record<string, Setup>> = {
       from: 'inter 3s fall 3 rise 2',
       to: 'inter 10s fall 3 rise 3',
       outage: [40, 64.5],
+    },
+    tight: {
+      'postmaster-kill': { limit: '--rto 9s', outage: [0.5, 19], line: { file: /\.yml$/, text: 'loop_wait: 10' } },
+      switchover: { limit: '--rto 5s', outage: [3, 12], line: { file: /haproxy\.cfg/, text: 'inter 3s' } },
     },
   },
   'haproxy-two-ports': {
@@ -241,6 +247,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
       'haproxy-kill': { verdict: 'fail', outage: 'endless', line: { file: /haproxy\.cfg/, text: 'bind' } },
     },
     mistake: { file: /db2\.yml/, from: 'nofailover: false', to: 'nofailover: true', outage: 'endless' },
+    tight: { 'replica-network-loss': { limit: '--rto 35s', outage: [20, 42], line: ttl(30) } },
   },
   'three-strict': {
     limit: '--rto 40s --rpo 0',

@@ -78,7 +78,7 @@ describe('slow-failover', () => {
   });
 
   it.for<[Change, number, string[]]>([
-    [SLOW_FALL, 40, ['inter', 'downinter', 'fastinter']],
+    [SLOW_FALL, 40, ['inter', 'fastinter']],
     [all(NOT_STRICT, checks('inter 1s fall 30 rise 2')), 45, ['fall']],
     [SLOW_LOOP, 28, ['loop_wait']],
   ])('has a fix that changes only what is too slow (%#)', async ([change, rtoS, changed]) => {

@@ -30,18 +30,6 @@ export interface Polling {
   retryMs?: number | undefined;
 }
 
-/** A setting that governs a phase, and the values worth comparing. */
-export interface SettingKnob {
-  setting: string;
-  /** In ms; counts if `isCount`. */
-  values: readonly number[];
-  isCount: boolean;
-  read: (config: EffectiveConfig) => number;
-  write: (config: EffectiveConfig, value: number) => EffectiveConfig;
-  /** What a smaller value costs, with the name of the DCS. */
-  cost: (dcs: string) => string;
-}
-
 /**
  * What a router contributes to predictions and verdicts, from the configuration in force. Pure: judge and report reach
  * it, so no file behind it may import a driver.
@@ -84,5 +72,4 @@ export interface RouterModel {
   readPolicy: (config: EffectiveConfig) => RoutingPolicy;
   /** An endpoint in a sentence: "port 5000". */
   describeEndpoint: (endpoint: string) => string;
-  knobs: readonly SettingKnob[];
 }

@@ -177,7 +177,10 @@ export function lacksCluster({ cells }: Pick<Campaign, 'cells'>): boolean {
 }
 
 function keepAdvice({ verdict, causes = [], questions, notTested, accepted }: RunResult): Pick<Round, 'advice'> {
-  const mistakes = causes.flatMap(({ mistake, fixes }) => (mistake && verdict === 'fail' ? { mistake, fixes } : []));
+  const mistakes = (verdict === 'fail' ? causes : []).flatMap(({ mistake, fixes }) => {
+    const ofTimers = fixes?.filter(({ outage }) => outage) ?? [];
+    return mistake ? { mistake, fixes } : ofTimers.length > 0 ? { fixes: ofTimers } : [];
+  });
   const isEmpty = mistakes.length === 0 && !questions && !notTested && !accepted;
   return isEmpty ? {} : { advice: { mistakes, questions, notTested, accepted } };
 }

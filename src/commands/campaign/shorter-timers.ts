@@ -1,12 +1,13 @@
 import { settingLabel } from '../../cluster/components/settings.js';
 import { shellQuoted } from '../../core/shell.js';
 import type { Choices } from '../../scenario/file/to-run.js';
+import { LEAST_LOOP_S, LEAST_RETRY_S } from '../../verdict/model/patroni-timers.js';
 import type { Campaign } from './campaign.js';
 import type { Dimension } from './matrix.js';
 import { formatCampaign } from './report/command.js';
 
-/** The timers that the manual recommends with a short ttl. They fit into the least ttl that Patroni accepts. */
-const RECOMMENDED = { loopWait: 2, retryTimeout: 6 };
+/** They fit into the least ttl that Patroni accepts, and so into any other. */
+const RECOMMENDED = { loopWait: LEAST_LOOP_S, retryTimeout: LEAST_RETRY_S };
 
 export const COMPARE_FILES = '--matrix config=now.yml,new.yml';
 

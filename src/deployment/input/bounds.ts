@@ -4,23 +4,24 @@ import { routerModelOf } from '../../cluster/components/router-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import type { EffectiveConfig } from '../../history/events.js';
+import type { TimedConfiguration } from '../../verdict/model/adviser.js';
 import { leaseOf } from '../../verdict/model/lease.js';
 import { findSenderTimeoutMs } from '../../verdict/measure/cluster/configuration.js';
 import { leaderDropOf } from '../../verdict/model/silent-nodes.js';
 import { findStandbyAhead } from '../../verdict/model/strict-mode.js';
 import { predict } from '../../verdict/model/predictions.js';
-import { mayConfirm, type Configuration } from '../../verdict/hazards/promises.js';
+import { mayConfirm } from '../../verdict/hazards/promises.js';
 import { predictAddressTimes } from '../programs/keepalived/timing.js';
 import type { VirtualIpDeployment } from '../programs/vip/load.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Stack } from './input.js';
-import { listFailoverTimers, SILENT_STANDBY_TIMERS, sumTimers } from '../../verdict/model/timers.js';
+import { createTerm, listFailoverTimers, SILENT_STANDBY_TIMERS, sumTimers } from '../../verdict/model/timers.js';
 
 /** The load of a twin. It is light, so that several twins fit on one machine. */
 export const LOAD = { writesPerSecond: 20, readsPerSecond: 10, writers: 4, readers: 4 };
 
 type Bounds = Pick<
-  Configuration,
+  TimedConfiguration,
   | 'failoverMs'
   | 'estimateMs'
   | 'electedMs'
@@ -29,7 +30,7 @@ type Bounds = Pick<
   | 'leaseMs'
   | 'leaderDropMs'
   | 'dcsElectionMs'
-  | 'quickerElection'
+  | 'timed'
   | 'enoughRetryTimeoutS'
   | 'assumed'
   | 'address'
@@ -41,12 +42,13 @@ type Bounds = Pick<
 export function boundsOf(
   { stack, keepalived, version }: { stack: Stack; version: string } & Pick<VirtualIpDeployment, 'keepalived'>,
   resolved: ResolvedStack,
-  config: EffectiveConfig,
+  expected: EffectiveConfig,
   commitsWait = true,
 ): Bounds {
   const { services } = resolved.topology;
   const [found, nodes] = [findDcs(services), membersAt(services)];
   const address = predictAddressTimes(keepalived, wayOf(stack));
+  const config = address ? { ...expected, vip: { ...expected.vip, keepalived: address } } : expected;
   const { patroni } = config;
   const synchronous = resolved.settings.synchronousNodeCount;
   const hasSpare = nodes.filter((node) => isConfirming(stack, node)).length - 1 > synchronous;
@@ -57,7 +59,6 @@ export function boundsOf(
     writePacingMs: 1000 / LOAD.writesPerSecond,
     mode: 'gone',
     patroniVersion: version,
-    followMs: address?.followMs,
     senderTimeoutMs: findSenderTimeoutMs(stack),
     standbyAhead: findStandbyAhead('gone', { patroni, commitsWait, synchronous, confirmers }),
   } as const;
@@ -84,7 +85,13 @@ export function boundsOf(
     leaseMs: timing.expiry(config.patroni, config.dcs).minMs,
     leaderDropMs,
     dcsElectionMs: found ? timing.election?.(config.dcs) : undefined,
-    quickerElection: timing.quickerElection,
+    timed: {
+      config,
+      dcs: alone.dcs.model,
+      failures: [listFailoverTimers(worst), waits ? SILENT_STANDBY_TIMERS : [], ['address-leaves'] as const].map(
+        (names) => names.map((name) => createTerm(name, worst)),
+      ),
+    },
     enoughRetryTimeoutS: timing.enoughRetryTimeoutS,
     assumed:
       assumedMs > 0 && timing.assumed ? { text: timing.assumed, ms: assumedMs, isTwin: !stack.project } : undefined,

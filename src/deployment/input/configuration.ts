@@ -1,4 +1,4 @@
-import { findDcs, recordedDcs } from '../../cluster/components/dcs-models.js';
+import { DCS_OF_PODS, findDcs, recordedDcs } from '../../cluster/components/dcs-models.js';
 import { readStackFile } from '../../cluster/components/haproxy/edit-file.js';
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
 import { dynamicConfig } from '../../cluster/components/patroni/dynamic-settings.js';
@@ -15,7 +15,7 @@ import { patroniInForce } from '../../run/config/in-force.js';
 import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
 import { writtenIn } from '../../verdict/measure/cluster/configuration.js';
 import { predict } from '../../verdict/model/predictions.js';
-import type { Configuration } from '../../verdict/hazards/promises.js';
+import type { TimedConfiguration } from '../../verdict/model/adviser.js';
 import { boundsOf, LOAD } from './bounds.js';
 import { consumerSlotOf } from './consumer-stack.js';
 import { entranceOf } from './entrance.js';
@@ -29,7 +29,7 @@ import type { ProgramsInForce } from '../../history/effective-config.js';
 import { exposureOf, usesEtcd } from '../../verdict/measure/cluster/software.js';
 
 /** What the rules and the promises go by. Of a compose project, only the settings of the table are known. */
-export async function configurationOf(input: Input): Promise<Configuration> {
+export async function configurationOf(input: Input): Promise<TimedConfiguration> {
   const { stack } = input;
   const resolved = await resolveStack(stack);
   const { topology, settings } = resolved;
@@ -50,6 +50,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
     },
     nodes: nodes.map((name) => ({ name, label: labelOf(input, name), tags: readTags(stack.tags?.[name], version) })),
     dcsMembers: dcs?.members,
+    isDcsOfPods: dcs?.model.name === DCS_OF_PODS,
     dcsInForce: config.dcs,
     proxy:
       haproxy && hasOwnProxy(stack)

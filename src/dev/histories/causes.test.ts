@@ -43,8 +43,8 @@ describe('a failed run', () => {
   it.for([
     ['causes/two-of-three-hosts-off', {}, 'no-quorum', /2 of the 3 members of etcd were down/, /Bring members/],
     ['hosts-etcd-quorum-loss', SHORT, 'no-quorum', /had no quorum/, /turn on `failsafe_mode`/],
-    ['leader-kill', SHORT, 'leader-silent', /before the key expires \(ttl 20 s\)/, /no `ttl` below 20 s/],
-    ['leader-network-loss', SHORT, 'leader-cut-off', /demoted itself/, /no `ttl` below/],
+    ['leader-kill', SHORT, 'leader-silent', /before the key expires \(ttl 20 s\)/, /^No safe timers/],
+    ['leader-network-loss', SHORT, 'leader-cut-off', /demoted itself/, /^No safe timers/],
     ['causes/no-candidate', {}, 'key-free', /had the tag nofailover/, /may become the leader/],
     ['causes/postgres-stopped-by-hand', {}, 'not-running', /was stopped or starting/, /`primary_start_timeout`/],
     ['switchover', SHORT, 'not-running', /PostgreSQL was stopped/, /shuts the old leader down/],
@@ -116,7 +116,6 @@ describe('a failed run', () => {
     ],
     ['a dead leader that should stay', 'leader-kill', { expect: { leader: 'stays' } }, 'leader-silent'],
     ['a port that rejects connections', 'causes/postgres-port-rejected', {}, 'connection-fails'],
-    ['a stop that was cut short', 'stop-times-out', SHORT, 'shutting-down'],
     ['a PostgreSQL that hangs without a word', 'causes/frozen-postgres', {}, 'not-answering'],
     [
       'a restart that should not fail over',
@@ -127,14 +126,6 @@ describe('a failed run', () => {
   ] as const)('has a cause and no remedy for %s', ([, file, change, kind]) => {
     const { verdict, brokenLinks, remedy } = replay(file, change);
     expect([verdict, brokenLinks?.[0]?.kind, remedy]).toEqual(['fail', kind, undefined]);
-  });
-
-  it('advises a shorter ttl only if that would meet the limit', () => {
-    const edit = mapEvents((event) =>
-      event.kind === 'config' ? { ...event, patroni: { ...event.patroni, ttlMs: 23_000 } } : event,
-    );
-    expect(replay('leader-kill', { expect: { writeOutage: '< 24s' }, edit }).remedy).toMatch(/^A shorter `ttl`/);
-    expect(replay('leader-kill', { expect: { writeOutage: '< 21s' }, edit }).remedy).toBeUndefined();
   });
 
   it('says nothing of ttl where the leader should have stayed', () => {

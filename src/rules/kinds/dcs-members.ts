@@ -26,8 +26,8 @@ function changeMembers(remedy: string): Fix {
   };
 }
 
-const smallDcs = rule('small-dcs', ({ configuration: { dcsMembers = 0 }, promises, files }) => {
-  if (promises.dcsSurvivesMember !== false) return undefined;
+const smallDcs = rule('small-dcs', ({ configuration: { dcsMembers = 0, isDcsOfPods }, promises, files }) => {
+  if (promises.dcsSurvivesMember !== false || isDcsOfPods) return undefined;
   const sharesHost = files?.layout.sharedHosts?.flat().some((program) => program.startsWith('dcs'));
   const diesWithLeader = files?.nodes.some(
     ({ name, mayLead }) => mayLead && programsOnHostOf(name, files.layout).some((one) => one.startsWith('dcs')),

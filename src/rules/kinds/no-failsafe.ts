@@ -7,14 +7,12 @@ import { getProcedure } from '../../cluster/procedures/registry.js';
 const FAILSAFE_MODE = getProcedure('failsafe-mode');
 
 /** Where the calls fail, the leader demotes itself as it does without failsafe mode. */
-export const FAILSAFE_PRECONDITION = caveat(FAILSAFE_MODE.needs);
-
 export const noFailsafe = rule('no-failsafe', ({ configuration: { version, patroni, dcsInForce } }) => {
   if (patroni.failsafeMode) return undefined;
   const isKnown = isSince(version, '3.0');
   const fix: Fix = {
     edits: [setDynamic('failsafe_mode', true)],
-    preconditions: [FAILSAFE_PRECONDITION],
+    preconditions: [caveat(FAILSAFE_MODE.needs)],
     cost: FAILSAFE_MODE.costs,
   };
   return {

@@ -1,7 +1,8 @@
 import { ENOUGH_RETRY_TIMEOUT_S as ENOUGH_S } from '../../verdict/hazards/promises.js';
 import { caveat } from '../../deployment/fix.js';
 import { rule } from '../rule.js';
-import { setTimers, timersOf, withMargin } from '../timers.js';
+import { timersOf } from '../../verdict/model/patroni-timers.js';
+import { setTimers, withMargin } from '../timers.js';
 
 export const shortRetryTimeout = rule('short-retry-timeout', (subject) => {
   const { patroni, enoughRetryTimeoutS = ENOUGH_S } = subject.configuration;

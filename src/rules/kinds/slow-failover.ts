@@ -2,29 +2,22 @@ import { after } from '../../cluster/components/haproxy/config-file.js';
 import type { ProxyPort } from '../../deployment/programs/haproxy/proxy-ports.js';
 import { timeOf } from '../../cluster/components/haproxy/file-settings.js';
 import { fallingMs, unansweredCheckMs } from '../../cluster/components/haproxy/model.js';
-import { isSince } from '../../cluster/components/patroni/versions.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../cluster/components/settings-table.js';
-import { byHand, setDynamic, setProxy, type Edit } from '../../cluster/source/edit.js';
 import { locateParameter } from '../../deployment/programs/pgbouncer/follow.js';
-import { caveat, requirement, type Fix } from '../../deployment/fix.js';
+import type { Fix } from '../../deployment/fix.js';
 import type { EtcdMember } from '../../cluster/topology/programs/etcd/member.js';
 import { formatBound } from '../../core/units.js';
-import { ENOUGH_RETRY_TIMEOUT_S, RETRIES_IN_TTL, type Configuration } from '../../verdict/hazards/promises.js';
+import type { Configuration } from '../../verdict/hazards/promises.js';
+import { adviseOnTimers, type TimedConfiguration, type TimerAdvice } from '../../verdict/model/adviser.js';
+import { LEAST_TTL_S, timersOf } from '../../verdict/model/patroni-timers.js';
+import { admitSooner, dropSooner, joinChanges, type TimerChange } from '../../verdict/model/timer-changes.js';
 import { rule, type Found, type Situation, type Subject } from '../rule.js';
-import { LEAST_LOOP_S, setTimers, timersOf, withMargin } from '../timers.js';
-import { FAILSAFE_PRECONDITION } from './no-failsafe.js';
+import { setTimers } from '../timers.js';
 import { missesLeaders } from './way.js';
 
-/** Patroni runs no shorter ttl, and replicas wait 2 s for the dead leader's answer (docs/reference/findings.md#election-delay). */
-const LEAST_TTL_S = 20;
+/** Replicas wait so long for the dead leader's answer (docs/reference/findings.md#election-delay). */
 const ELECTION_S = 2;
 const LEAST_FAILOVER_MS = (LEAST_TTL_S + ELECTION_S) * 1000;
-
-/** The pause of HAProxy's checks after a fix. */
-const QUICK_CHECK_MS = 1000;
-/** So many checks that each take a second, a second apart, end well within the shortest ttl. */
-const MOST_FALL = 5;
-const QUICKER_CHECKS = 'HAProxy asks Patroni more often, and drops a slow node sooner.';
 
 /** After a crash of PostgreSQL, Patroni gives the key up, and goes on answering the proxy's checks. */
 const GIVES_KEY_UP: readonly Situation[] = ['postgres-dies'];
@@ -34,10 +27,9 @@ type Checks = Pick<
   `${'inter' | 'downinter' | 'fastinter' | 'timeoutCheck' | 'timeoutConnect'}Ms` | 'rwRise' | 'fall'
 >;
 
-/** Until HAProxy takes in a new leader whose check has just failed, with its pauses cut to `mostMs`. */
-function risingMs({ proxy }: { proxy?: Checks | undefined }, mostMs = Infinity): number {
-  if (!proxy) return 0;
-  return Math.min(proxy.downinterMs, mostMs) + Math.max(0, proxy.rwRise - 1) * Math.min(proxy.fastinterMs, mostMs);
+/** Until HAProxy takes in a new leader whose check has just failed. */
+function risingMs({ proxy }: { proxy?: Checks | undefined }): number {
+  return proxy ? proxy.downinterMs + Math.max(0, proxy.rwRise - 1) * proxy.fastinterMs : 0;
 }
 
 /** The time of keepalived that adds to a failover, or outlasts it. */
@@ -50,31 +42,28 @@ function isSlowToMove(configuration: Configuration): boolean {
   return movingMs(configuration) > configuration.patroni.ttlMs / 2;
 }
 
-const MOVE_SOONER: Fix = {
-  edits: [
-    byHand(
-      'give keepalived on all hosts `advert_int 1`, checks with `interval 1`, `rise 2` and `fall 2`, and no `preempt_delay`; reload them together',
-    ),
-  ],
-  preconditions: [requirement('Its checks answer within a second, and you can reload all hosts within a few seconds.')],
-  cost: 'A short stall of a host moves the virtual IP. While `advert_int` differs among the hosts, two of them have it.',
-};
-
-/** Whether PgBouncer's pause is a large part of the outage, or explains the miss. Less than one HA loop is not worth a fix. */
-function isSlowToRetry({ poolerRetryMs = 0, estimateMs = 0, patroni }: Configuration, rtoMs: number): boolean {
-  const gainMs = poolerRetryMs - QUICK_CHECK_MS;
-  return gainMs > patroni.loopWaitMs && (poolerRetryMs >= patroni.ttlMs / 2 || gainMs >= estimateMs - rtoMs);
+/** Asks the adviser about the estimates of all failures. */
+function advise(
+  { timed, version, dcsElectionMs, proxy }: TimedConfiguration,
+  limitMs: number,
+): TimerAdvice | undefined {
+  if (!timed) return undefined;
+  const { config, dcs, failures } = timed;
+  const outages = failures.map((terms) => ({ terms, config, restMs: 0 }));
+  return adviseOnTimers(outages, limitMs, { config, dcs, patroniVersion: version, dcsElectionMs, isProxyOurs: !proxy });
 }
 
-const RETRY_SOONER: Fix = {
-  edits: [byHand('set `server_login_retry = 1` under [pgbouncer], and reload PgBouncer')],
-  preconditions: [caveat('PostgreSQL can take one more connection attempt a second for each pool.')],
-  cost: 'PgBouncer connects more often to a server that is down, or that refuses its login.',
-};
+function toFix(changes: readonly TimerChange[]): Fix | undefined {
+  const { edits, cost, preconditions } = joinChanges(changes);
+  const [first, ...others] = preconditions;
+  return first && { edits, cost, preconditions: [first, ...others] };
+}
 
-function chooseFix(subject: Subject, rtoMs: number): Fix | undefined {
-  if (isSlowToMove(subject.configuration)) return MOVE_SOONER;
-  return isSlowToRetry(subject.configuration, rtoMs) ? RETRY_SOONER : quicker(subject, rtoMs);
+/** A timer that Patroni does not run as it is written is set too, or the new ones would not be in force either. */
+function restateTimers(change: TimerChange, subject: Subject): TimerChange {
+  const { timed } = subject.configuration;
+  if (change.name !== 'patroni' || !timed) return change;
+  return { ...change, edits: [...setTimers(subject, timersOf(change.apply(timed.config).patroni)), ...change.edits] };
 }
 
 export const slowFailover = rule('slow-failover', (subject) => [ofDrills(subject) ?? [], ofOtherPorts(subject)].flat());
@@ -82,13 +71,14 @@ export const slowFailover = rule('slow-failover', (subject) => [ofDrills(subject
 /** The settings to blame for the death of the leader, in words and as a place. */
 function blame(
   { configuration, files }: Subject,
-  fix?: Fix,
+  changes: readonly TimerChange[],
 ): Pick<Found, 'cause' | 'otherCauses'> & { settings: string } {
   const { patroni, proxy, address, leaseMs = 0, leaderDropMs = 0 } = configuration;
   const rising = risingMs(configuration);
   const pooler = files?.way.poolers[0] || files?.deployment.pgbouncer.isOfTopology ? " and PgBouncer's timers" : '';
   const ttl = `ttl ${formatBound(patroni.ttlMs)}`;
-  if (fix === RETRY_SOONER) {
+  const has = (wanted: TimerChange['name']): boolean => changes.some(({ name }) => name === wanted);
+  if (has('pooler')) {
     const [cause, ...otherCauses] = files ? locateParameter(files, 'server_login_retry') : [];
     const pause = `${formatBound(configuration.poolerRetryMs ?? 0)} for PgBouncer to try again (server_login_retry)`;
     return { settings: `${ttl} and ${pause}`, cause, otherCauses };
@@ -97,7 +87,7 @@ function blame(
     const checks = `inter ${formatBound(proxy.interMs)}, fall ${proxy.fall}`;
     return {
       settings: `${formatBound(leaderDropMs)} for HAProxy's checks to drop a silent server (${checks})${pooler}`,
-      cause: { of: 'proxy', port: 'write', option: proxy.interMs > QUICK_CHECK_MS ? 'inter' : 'fall' },
+      cause: { of: 'proxy', port: 'write', option: proxy.interMs > 1000 ? 'inter' : 'fall' },
     };
   }
   const moving = `${formatBound(movingMs(configuration))} for keepalived to move the virtual IP`;
@@ -107,11 +97,11 @@ function blame(
   const raised = `, which the DCS raises to ${formatBound(leaseMs)} because of its election timeout`;
   if (leaseMs > patroni.ttlMs) return { settings: `${ttl}${raised}${pooler}`, ...blameElection(files) };
   // The cause names the setting that the fix changes.
-  if (fix?.edits.some(({ value }) => value === configuration.quickerElection)) {
+  if (has('election')) {
     const elections = `elections of up to ${formatBound(configuration.dcsElectionMs ?? 0)} in the DCS`;
     return { settings: `${elections} on top of ${ttl}${pooler}`, ...blameElection(files) };
   }
-  const isOfChecks = rising > patroni.ttlMs / 2 || fix?.edits.every(({ of }) => of === 'proxy');
+  const isOfChecks = rising > patroni.ttlMs / 2 || (has('admission') && !has('patroni'));
   if (!proxy || !isOfChecks) return { settings: ttl + pooler, cause: { of: 'dynamic', path: ['ttl'] } };
   return {
     settings: `${ttl} and ${formatBound(rising)} for HAProxy's checks (rise ${proxy.rwRise})${pooler}`,
@@ -155,8 +145,11 @@ function ofDrills(subject: Subject): Found | undefined {
   const leaveMs = configuration.address?.leaveMs ?? 0;
   const worstMs = Math.max(estimateMs, standbyLostMs, leaveMs);
   const isUnreachable = rtoMs < LEAST_FAILOVER_MS;
-  const fix = chooseFix(subject, rtoMs);
-  const { settings, ...causes } = blame(subject, fix);
+  // A drill can miss an RTO that the estimate meets. Its fix has to gain more than two failovers differ by chance.
+  const { changes = [], worstMs: fixedMs } =
+    advise(configuration, worstMs > rtoMs ? rtoMs : worstMs - promises.spreadMs) ?? {};
+  const fix = toFix(changes.map((change) => restateTimers(change, subject)));
+  const { settings, ...causes } = blame(subject, changes);
   const clauses = [
     `with ${settings}, the death of the leader costs an estimated ${Math.ceil(estimateMs / 1000)} s of writes at worst`,
     dcsLeaderMs > 0 && `, ${formatBound(dcsLeaderMs)} of them if its host also has the leader of the DCS`,
@@ -205,9 +198,10 @@ function ofDrills(subject: Subject): Found | undefined {
     ...weighTimers(configuration, rtoMs),
     reads: configuration.proxy && Math.max(risingMs(configuration), leaderDropMs) > rtoMs ? ['haproxy'] : undefined,
     outageMs: worstMs,
+    fixedOutageMs: fixedMs,
     isUnreachable,
     ...(fix
-      ? { fix }
+      ? { fix: { ...fix, isTrade: true } }
       : {
           whyNoFix: `${configuration.proxy ? 'ttl and the health checks are' : 'ttl is'} as short as is safe. Choose a longer RTO.`,
         }),
@@ -224,9 +218,10 @@ function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }
     const [rising, dropMs] = [risingMs({ proxy }), fallingMs(proxy, unansweredCheckMs(proxy)).maxMs];
     const isSlowToAdmit = rising > risingMs(configuration) && electedMs <= rtoMs && electedMs + rising > rtoMs;
     const isSlowToDrop = dropMs > Math.max(rtoMs, electedMs + rising, configuration.leaderDropMs ?? 0);
-    const slow = (['downinter', 'fastinter'] as const).filter((name) => proxy[`${name}Ms`] > QUICK_CHECK_MS);
-    const edits = [...(isSlowToDrop ? dropSooner(proxy) : []), ...slow.map((name) => setProxy(use, name, '1s'))];
-    if (use !== 'write' || !(isSlowToAdmit || isSlowToDrop) || edits.length === 0) return [];
+    const fix = toFix(
+      [isSlowToDrop && dropSooner(proxy), isSlowToAdmit && admitSooner(proxy)].flatMap((one) => one || []),
+    );
+    if (use !== 'write' || !fix) return [];
     const [takes, outageMs] = isSlowToDrop
       ? [`${formatBound(dropMs)} to drop a silent server`, dropMs]
       : [`${formatBound(rising)} to admit a new leader`, electedMs + rising];
@@ -237,11 +232,7 @@ function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }
       severity: 'outage',
       canMissRto: true,
       text: `the checks of HAProxy's ${label} take ${takes}: the death of the leader costs an estimated ${Math.ceil(outageMs / 1000)} s of writes there`,
-      fix: {
-        edits: edits.map((edit) => ({ ...edit, side })),
-        preconditions: [caveat("Patroni's REST API answers within a second.")],
-        cost: QUICKER_CHECKS,
-      },
+      fix: { ...fix, edits: fix.edits.map((edit) => ({ ...edit, side })) },
     };
   });
 }
@@ -263,85 +254,4 @@ function checksOf({ servers, valuesOf }: ProxyPort): Checks {
     timeoutCheckMs: msOf(valuesOf('timeout check')[0], interMs),
     timeoutConnectMs: msOf(valuesOf('timeout connect')[0], interMs),
   };
-}
-
-function electSooner(remedy: string): Fix {
-  return {
-    edits: [byHand(remedy)],
-    preconditions: [
-      requirement('The members of the DCS answer each other, and flush to their disks, within a few milliseconds.'),
-    ],
-    cost: 'A slow disk or network makes the DCS elect more often. Until then, a shorter ttl leaves no time for an election.',
-  };
-}
-
-/** Makes HAProxy drop a silent leader before any ttl is over. */
-function dropSooner(proxy: Checks): Edit[] {
-  return [
-    ...(proxy.interMs > QUICK_CHECK_MS ? [setProxy('write', 'inter', '1s')] : []),
-    ...(proxy.fall > MOST_FALL ? [setProxy('write', 'fall', String(MOST_FALL))] : []),
-  ];
-}
-
-/**
- * Shortens the failover by more than one HA loop, or the gain could not be told from chance. Patroni's timers stay where
- * HAProxy's checks give enough, and retry_timeout never falls below an election in the DCS.
- */
-function quicker(subject: Subject, rtoMs: number): Fix | undefined {
-  const { configuration } = subject;
-  const { patroni, proxy, version, dcsElectionMs = 0, quickerElection, standbyLostMs = 0 } = configuration;
-  const old = timersOf(patroni);
-  const { electedMs = 0, leaderDropMs = 0 } = configuration;
-  const isSlowToDrop = leaderDropMs + ELECTION_S * 1000 > Math.max(rtoMs, LEAST_FAILOVER_MS);
-  const ofDrop = proxy && isSlowToDrop ? dropSooner(proxy) : [];
-  const excessMs = Math.max(electedMs, standbyLostMs) - rtoMs;
-  // The shortest ttl needs a retry_timeout that only failsafe mode makes safe.
-  const hasFailsafe = isSince(version, '3.0');
-  const leastRetry = Math.max(hasFailsafe ? 0 : ENOUGH_RETRY_TIMEOUT_S, Math.ceil(dcsElectionMs / 1000));
-  const least = Math.max(LEAST_TTL_S, LEAST_LOOP_S + RETRIES_IN_TTL * leastRetry);
-  const wantedS = Math.max(Math.ceil(excessMs / 1000), 2 * old.loop_wait);
-  const isOfStandby = electedMs <= rtoMs && standbyLostMs > rtoMs;
-  const gainMs = risingMs(configuration) - risingMs(configuration, QUICK_CHECK_MS);
-  const isProxyEnough =
-    standbyLostMs <= rtoMs && (gainMs >= wantedS * 1000 || (ofDrop.length > 0 && gainMs >= excessMs));
-  const ttl = isProxyEnough ? old.ttl : Math.max(least, old.ttl - wantedS);
-  if (ttl >= old.ttl && !isProxyEnough && !isOfStandby && hasFailsafe && least > LEAST_TTL_S && quickerElection)
-    return electSooner(quickerElection);
-  const newRetry =
-    ttl < old.ttl ? Math.min(old.retry_timeout, Math.floor((ttl - LEAST_LOOP_S) / RETRIES_IN_TTL)) : old.retry_timeout;
-  const timers = ttl < old.ttl ? withMargin({ ...old, ttl, retry_timeout: newRetry }) : old;
-  // A silent standby costs ttl and a whole loop.
-  const loopS = Math.max(
-    LEAST_LOOP_S,
-    Math.floor((rtoMs - standbyLostMs) / 1000) + old.ttl - timers.ttl + old.loop_wait,
-  );
-  const isLoopSlow = standbyLostMs > 0 && loopS < timers.loop_wait;
-  const ofPatroni =
-    ttl < old.ttl || isLoopSlow ? setTimers(subject, { ...timers, ...(isLoopSlow && { loop_wait: loopS }) }) : [];
-  const needsFailsafe = ttl < old.ttl && newRetry < ENOUGH_RETRY_TIMEOUT_S && hasFailsafe && !patroni.failsafeMode;
-  const ofProxy: Edit[] = [
-    ...ofDrop,
-    ...(proxy && proxy.downinterMs > QUICK_CHECK_MS ? [setProxy('write', 'downinter', '1s')] : []),
-    ...(proxy && proxy.fastinterMs > QUICK_CHECK_MS ? [setProxy('write', 'fastinter', '1s')] : []),
-  ];
-  const costs = [
-    ttl < old.ttl && `A leader that cannot reach the DCS for ${newRetry} s may demote itself.`,
-    isLoopSlow && 'Each Patroni asks the DCS more often.',
-    ofProxy.length > 0 && QUICKER_CHECKS,
-  ];
-  const edits = [...ofPatroni, ...(needsFailsafe ? [setDynamic('failsafe_mode', true)] : []), ...ofProxy];
-  return edits.length === 0
-    ? undefined
-    : {
-        edits,
-        preconditions: [
-          requirement(
-            `Patroni's logs show no request to the DCS that took ${newRetry} s, and its REST API answers within a second.`,
-            newRetry === old.retry_timeout || patroni.failsafeMode || needsFailsafe,
-          ),
-          ...(needsFailsafe ? [FAILSAFE_PRECONDITION] : []),
-        ],
-        isTrade: true,
-        cost: costs.filter(Boolean).join(' '),
-      };
 }

@@ -3,7 +3,8 @@ import { caveat, type Fix } from '../../deployment/fix.js';
 import type { ClusterState } from '../cluster-state.js';
 import { ENOUGH_RETRY_TIMEOUT_S, RETRIES_IN_TTL } from '../../verdict/hazards/promises.js';
 import { rule, type Found } from '../rule.js';
-import { LEAST_LOOP_S, setTimers, timersOf, withMargin, type Timers } from '../timers.js';
+import { LEAST_LOOP_S, timersOf, type Timers } from '../../verdict/model/patroni-timers.js';
+import { setTimers, withMargin } from '../timers.js';
 
 const list = ({ ttlMs, loopWaitMs, retryTimeoutMs }: ClusterState['storedTimes']): string =>
   `ttl ${ttlMs / 1000} s, loop_wait ${loopWaitMs / 1000} s, retry_timeout ${retryTimeoutMs / 1000} s`;

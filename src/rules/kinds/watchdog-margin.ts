@@ -3,7 +3,7 @@ import type { FileNode } from '../../deployment/files.js';
 import { caveat, requirement, type Fix } from '../../deployment/fix.js';
 import { usesWatchdog } from '../../cluster/topology/twin/unit.js';
 import { inAnyDrill, rule, fileRule } from '../rule.js';
-import { LEAST_LOOP_S, timersOf } from '../timers.js';
+import { LEAST_LOOP_S, timersOf } from '../../verdict/model/patroni-timers.js';
 
 const DEFAULT_MARGIN_S = 5;
 

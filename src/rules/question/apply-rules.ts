@@ -11,6 +11,7 @@ import { hasSharedHosts } from '../../scenario/file/worst-case.js';
 import { readAcceptances } from '../weigh/acceptances.js';
 import { listUntestedParts } from '../weigh/untested.js';
 import { applySet } from './apply-set.js';
+import { describeTimers } from './describe-fix.js';
 import { listFileDoubts } from './list-doubts.js';
 import { listUnsaved } from './list-unsaved.js';
 import { findReachableRtoMs } from './reachable-rto.js';
@@ -39,6 +40,7 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
     warnings: listFileWarnings(question),
     doubts: listFileDoubts(question),
     settingLines: listSettingLines(question),
+    timers: describeTimers(question),
     nodeNames: listNodeNames(question),
     untested: [...(await listUnsaved(scenario, read.stack)), ...listUntested(question)],
     accepted: listAccepted(question),

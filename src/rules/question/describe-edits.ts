@@ -82,7 +82,7 @@ function findPath(edit: DynamicEdit, { imported, stackFile }: Input): readonly s
   return paths.find((path) => valueAt(written, path) !== undefined) ?? usual ?? edit.path;
 }
 
-function describeDynamicPlace(edit: DynamicEdit, input: Input): string {
+export function describeDynamicPlace(edit: DynamicEdit, input: Input): string {
   const initial = listBootstrapLines(input, edit.path);
   const lines = listLines(input, edit);
   const files = lines.filter((line) => initial.includes(line)).map(dropLine);

@@ -5,12 +5,12 @@ import { formatList } from '../../deployment/describe.js';
 import { listTexts, type Precondition } from '../../deployment/fix.js';
 import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';
 import { labelOf } from '../../deployment/input/input.js';
-import type { FixAdvice } from '../../scenario/file/files-say.js';
+import type { FilesSay, FixAdvice } from '../../scenario/file/files-say.js';
 import { formatBound } from '../../core/units.js';
 import type { Warning } from '../rule.js';
 import { describeAssumption } from '../weigh/assumptions.js';
 import { listBlamedLines } from './blamed-lines.js';
-import { describeEdits } from './describe-edits.js';
+import { describeDynamicPlace, describeEdits } from './describe-edits.js';
 import type { Question } from './question.js';
 import { isOfTimers } from './reachable-rto.js';
 
@@ -32,6 +32,7 @@ export function describeFix(warning: Warning, question: Question): FixAdvice {
   const edits = changing(fix.edits);
   return {
     changes: [...describeEdits(edits, listBlamedLines(warning, question), input), ...raise],
+    edits,
     ...(rtoMs && { rtoMs }),
     checkFirst: listWith('unverified', 'checked-by-steps'),
     caveats: listWith('caveat'),
@@ -40,6 +41,16 @@ export function describeFix(warning: Warning, question: Question): FixAdvice {
     ...(set.length < fix.edits.length && { needsEdit: true }),
     apply: [...new Set(edits.flatMap((edit) => describeEnactment(edit, edits, question)))],
     manual,
+  };
+}
+
+/** Returns what the judge needs to word a fix of Patroni's timers, whose values only the run can tell. */
+export function describeTimers(question: Question): NonNullable<FilesSay['timers']> {
+  const edit = { of: 'dynamic', path: ['ttl'], value: 0 } as const;
+  return {
+    place: describeDynamicPlace(edit, question.input),
+    apply: describeEnactment(edit, [edit], question),
+    dcsElectionMs: question.standard.configuration.dcsElectionMs,
   };
 }
 

@@ -1,14 +1,12 @@
 import { changing } from '../../cluster/source/edit.js';
 import { UsageError } from '../../core/errors.js';
 import { withEdits } from '../../deployment/input/edit-stack.js';
+import { roundUpRtoMs } from '../../verdict/model/adviser.js';
 import { slowFailover } from '../kinds/slow-failover.js';
 import type { Warning } from '../rule.js';
 import { warningsOf } from '../weigh/configuration.js';
 import { isRuledOutIn, wouldFail } from '../weigh/failure.js';
 import type { Question } from './question.js';
-
-/** The estimate has nothing to spare: with an RTO of 23 s, a run's worst case was 22.8 s. */
-const MARGIN_MS = 1000;
 
 /** Whether the warning is about the timers of the port that a run writes to. */
 export function isOfTimers({ about, outageMs }: Warning): boolean {
@@ -20,8 +18,12 @@ export async function findReachableRtoMs(question: Question): Promise<number | u
   const { input, standard, failure, warnings, asked } = question;
   const isTooSlow = (one: Warning): boolean => isOfTimers(one) && isRuledOutIn(one, failure);
   const timers = warnings.find(isTooSlow);
-  // What a step by hand gains is unknown.
-  if (!timers || (!timers.isUnreachable && timers.fix?.edits.some(({ of }) => of === 'hand'))) return undefined;
+  if (!timers) return undefined;
+  // A stack cannot take a step by hand.
+  if (timers.fix?.edits.some(({ of }) => of === 'hand')) {
+    const { fixedOutageMs = 0 } = timers;
+    return fixedOutageMs > (standard.objectives.rtoMs ?? Infinity) ? roundUpRtoMs(fixedOutageMs) : undefined;
+  }
   const deciding = warnings.filter(
     (one) => one === timers || asked.some((name) => wouldFail(one, name, standard, [failure])),
   );
@@ -29,7 +31,7 @@ export async function findReachableRtoMs(question: Question): Promise<number | u
   try {
     const stack = await withEdits(input.stack, edits);
     const outageMs = (await warningsOf({ ...input, stack }, standard.objectives)).find(isTooSlow)?.outageMs;
-    return outageMs === undefined ? undefined : 1000 * Math.ceil((outageMs + MARGIN_MS) / 1000);
+    return outageMs === undefined ? undefined : roundUpRtoMs(outageMs);
   } catch (error) {
     // Some fixes exist only for the user's files, and not for a stack.
     if (error instanceof UsageError) return undefined;

@@ -347,7 +347,7 @@ const OF_FILES: Row<UserFiles>[] = [
     },
     true,
   ],
-  // Loose files have none of Consul's, so the audit sees only the second half.
+  // Loose files have none of Consul's, so the audit sees only the shorter timers that come with this step.
   [
     'slow-failover',
     vary({
@@ -355,8 +355,7 @@ const OF_FILES: Row<UserFiles>[] = [
       objectives: { rtoMs: 60_000 },
     }),
     {
-      "set performance.raft_multiplier to 1 on Consul's servers, one at a time; then shorten ttl, to no less than loop_wait + 2 × retry_timeout":
-        edit(setTimers(42, 2, 20)),
+      "set performance.raft_multiplier to 1 on Consul's servers, one at a time": edit(),
     },
   ],
   [

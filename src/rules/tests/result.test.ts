@@ -10,6 +10,7 @@ import { commandsOf } from '../../run/output/reproduce.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
+import { timeOutage } from '../../verdict/judge/testing/timed-outage.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { AT, leaderKill } from '../../verdict/judge/testing/cases.js';
@@ -48,8 +49,8 @@ interface Shown {
   whole: string;
 }
 
-async function run(folder: string, options?: object, name = 'leader-kill'): Promise<Shown> {
-  const judged = judge(await prepare(folder, options, name), FLAWLESS);
+async function run(folder: string, options?: object, name = 'leader-kill', events = FLAWLESS): Promise<Shown> {
+  const judged = judge(await prepare(folder, options, name), events);
   const result = JSON.parse(JSON.stringify(judged).replaceAll(`${folder}/`, '').replaceAll(folder, '.')) as RunResult;
   const commands = await commandsOf(result, await findScenario(name));
   const screen = formatResult(result, { ...commands, report: 'report.html' }, SCREEN);
@@ -118,7 +119,7 @@ describe('a fix', () => {
 
   it('raises an RTO that no timers meet, to one with which the files do not fail', async () => {
     const folder = write(all(ASYNCHRONOUS, replace(/ttl: \d+/g, 'ttl: 30')));
-    const { text } = await run(folder, { rtoMs: 15_000, rpoMs: 0 });
+    const { text } = await run(folder, { rtoMs: 15_000, rpoMs: 0 }, 'leader-kill', timeOutage().events());
     expect(text).toMatch(
       /✗ write outage .*✗ configuration rules out an RPO of 0|✗ configuration rules out an RPO of 0 ✗ write/,
     );
@@ -179,7 +180,12 @@ describe('a fix', () => {
       const settings = `NAME=m${n} ${urls} INITIAL_CLUSTER=${members} HEARTBEAT_INTERVAL=600 ELECTION_TIMEOUT=6000`;
       writeFileSync(join(folder, `etcd${n}.env`), settings.replaceAll(/(\S+) ?/g, 'ETCD_$1\n'));
     }
-    const { text } = await run(folder, { rtoMs: 20_000 });
+    const { text } = await run(
+      folder,
+      { rtoMs: 20_000 },
+      'leader-kill',
+      timeOutage({ config: { dcs: { electionMs: 6000 } } }).events(),
+    );
     const lines = String.raw`\(etcd1.env:8, etcd2.env:8 and etcd3.env:8\)`;
     expect(text).toMatch(new RegExp(`Cause The timers .*${lines}\\. Fix Lower etcd's election timeout.*${lines}`));
     expect(text).not.toMatch(/audit|can cost/);

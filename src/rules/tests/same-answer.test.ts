@@ -179,7 +179,7 @@ describe('run --config', () => {
     const { cause, remedy } = judge(await prepare('leader-kill', folder, { rtoMs: 15_000 }), FLAWLESS);
     expect([cause, remedy]).toEqual([
       expect.stringMatching(/db1.yml:\d+: the timers are too long for your limit: ttl 60 s/),
-      expect.stringContaining('`ttl: '),
+      expect.stringContaining('No safe timers meet your limit'),
     ]);
   });
 });

@@ -37,7 +37,7 @@ export async function commandsOf(
   const { verdict, timings, causes = [], questions, isApplicationTest } = result;
   const which = await scenarioArgument(file, result.scenario);
   const varies = verdict === 'pass' && timings.writeOutageMs && !result.needsAttach;
-  const fixes = causes.flatMap(({ mistake, fixes: own = [] }) => (mistake ? own : []));
+  const fixes = causes.flatMap(({ mistake, fixes: own = [] }) => own.filter((fix) => mistake ?? fix.outage));
   // A warning without a fix has no cost.
   const canRetry = !isApplicationTest && (questions !== undefined || fixes.some(({ cost }) => cost !== undefined));
   return {

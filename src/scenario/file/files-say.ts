@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { ProgramSetting } from '../../cluster/components/bound.js';
+import type { Edit } from '../../cluster/source/edit.js';
 
 const objective = z.enum(['rto', 'rpo', 'one-primary', 'integrity']);
 
@@ -14,8 +15,16 @@ const symptomSchema = z.strictObject({
 
 const lines = z.array(z.string()).optional().describe('Its line in every file that has it: db1.yml:12.');
 
+/** Only the harness writes an edit, and the judge reads no more of it than its kind and its path. */
+const editSchema = z.looseObject({ of: z.string() }) as unknown as z.ZodType<Edit, Edit>;
+
 const fixSchema = z.strictObject({
   changes: z.array(z.string()).describe('What to change, and where.'),
+  edits: z.array(editSchema).optional().describe('The same as data.'),
+  outage: z
+    .strictObject({ nowMs: z.number(), worstMs: z.number() })
+    .optional()
+    .describe('The worst case of the measured outage, before and after it.'),
   checkFirst: z.array(z.string()).optional().describe('Where one of these is false, the fix does harm.'),
   caveats: z.array(z.string()).optional().describe('Where one of these is false, the fix does not help.'),
   cost: z.string().optional(),
@@ -92,6 +101,10 @@ export const filesSaySchema = z
       .record(z.string(), z.array(z.string()))
       .optional()
       .describe('The lines that set a limit or a timer.'),
+    timers: z
+      .strictObject({ place: z.string(), apply: z.array(z.string()), dcsElectionMs: z.number().optional() })
+      .optional()
+      .describe("Where Patroni's timers are set, what puts them in force, and the election that they must outlast."),
     nodeNames: z.record(z.string(), z.string()).optional().describe("The user's name for each node: patroni1: db1."),
     untested: z.array(remarkSchema).optional().describe('Weaknesses in this failure that a run need not meet.'),
     accepted: z.array(acceptanceSchema).optional().describe("The user's acceptances that concern this failure."),

@@ -7,7 +7,6 @@ import { describeHoldups, holdupsOfElection } from '../measure/failover/holdups.
 import { longestPhase } from '../measure/failover/phases.js';
 import { AWAITS_OLD_LEADER } from '../model/strict-mode.js';
 import type { FailureMode } from '../model/predictions.js';
-import { RETRIES_IN_TTL } from '../hazards/promises.js';
 import type { Analysis } from '../measure/analysis.js';
 import { killedAfterMs } from '../measure/events/injections.js';
 import { downWithin } from '../measure/outage/write-outage.js';
@@ -62,7 +61,7 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
       const atMostMs = measured ? measured.measuredMs + measured.uncertaintyMs : 0;
       if (predictions?.mode === 'graceful' || predictions?.mode === 'switchover')
         return `${waited}, which Patroni gives up after an orderly shutdown, whatever the ttl.${describeShutdown(analysis)}`;
-      return `${waited}${describeKill(facts, milestones)}${describeTtl(facts.config?.patroni, predictions?.mode, atMostMs)}`;
+      return `${waited}${describeKill(facts, milestones)}${describeKeyWait(facts.config?.patroni, predictions?.mode, atMostMs)}`;
     }
     case 'election': {
       const held = describeHoldups(holdupsOfElection(analysis, analysis), facts);
@@ -152,13 +151,10 @@ function describeWritesAfterFault({ facts, milestones: { T0, T1 } }: Explained):
   return ` Writes went on for the first ${formatDuration(ms)}, which are no outage.`;
 }
 
-/** Patroni raises a smaller ttl to this (docs/dynamic_configuration.rst). */
-export const LEAST_TTL_MS = 20_000;
-const DEFAULT_TTL_MS = 30_000;
 /** By which a renewal of the key may be late. */
 const LATE_RENEWAL_MS = 1000;
 
-function describeTtl(
+function describeKeyWait(
   patroni: EffectiveConfig['patroni'] | undefined,
   mode: FailureMode | undefined,
   atMostMs: number,
@@ -167,15 +163,10 @@ function describeTtl(
   if (mode === 'crash-unstartable') return ': the time until Patroni gave up starting PostgreSQL, whatever the ttl.';
   if (mode.startsWith('crash'))
     return `: the time until Patroni looked at PostgreSQL, every loop_wait, whatever the ttl.`;
-  const { ttlMs, loopWaitMs, retryTimeoutMs } = patroni;
+  const { ttlMs, loopWaitMs } = patroni;
   if (atMostMs < ttlMs - loopWaitMs - LATE_RENEWAL_MS)
     return `, which it did sooner than ttl ${ttlMs / 1000} s explains.`;
-  const now = `: ttl ${ttlMs / 1000} s.`;
-  if (ttlMs < DEFAULT_TTL_MS) return `${now} With ttl 30 s expect about ${(DEFAULT_TTL_MS - ttlMs) / 1000} s more.`;
-  const leastMs = Math.max(LEAST_TTL_MS, loopWaitMs + RETRIES_IN_TTL * retryTimeoutMs);
-  if (ttlMs <= leastMs) return `${now} A shorter ttl needs a shorter loop_wait or retry_timeout.`;
-  const less = `expect about ${(ttlMs - leastMs) / 1000} s less`;
-  return `${now} With ttl ${leastMs / 1000} s, the least for this loop_wait and retry_timeout, ${less}.`;
+  return `: ttl ${ttlMs / 1000} s.`;
 }
 
 /** The chart of the phases has the formula. */

@@ -1,4 +1,5 @@
 import type { Analysis } from '../measure/analysis.js';
+import { addFixes } from './add-fixes.js';
 import { diagnose, type Diagnosis } from './cause/diagnose.js';
 import { formatRemedies, splitRemedies } from './cause/remedy.js';
 import { sentence } from '../../core/words.js';
@@ -64,7 +65,10 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
     };
   });
   const links = all.flatMap((one) => one.links);
-  return { causes: addMistakes(causes, failed, analysis), ...(links.length > 0 && { brokenLinks: links }) };
+  return {
+    causes: addFixes(addMistakes(causes, failed, analysis), failed, analysis),
+    ...(links.length > 0 && { brokenLinks: links }),
+  };
 }
 
 /** No fix of a rule brings back a member of the user's own cluster that a drill has left out. */

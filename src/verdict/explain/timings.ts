@@ -1,9 +1,10 @@
 import type { Analysis } from '../measure/analysis.js';
-import { predictionInput } from '../measure/failover/prediction-input.js';
+import { isUpperLimit } from '../../core/comparison.js';
 import { dominantPhase } from './dominant-phase.js';
 import type { FailoverFacts } from '../measure/failover/failovers.js';
 import { boundedOutage } from '../model/predictions.js';
-import { whatIf } from './what-if.js';
+import { timeRecords } from './timed-outages.js';
+import { findQuickestTimers } from './timer-fix.js';
 import type { Failover, Timings } from '../measure/results.js';
 import { missedPromotion } from '../measure/failover/promotion.js';
 import { writeTimings, readTimings, phaseTimings, outageLength, intervalOf } from '../measure/timings.js';
@@ -27,15 +28,12 @@ export function timingsOf(analysis: Analysis): Timings {
 }
 
 function explanationOf(analysis: Analysis): Partial<Timings> {
-  const { predictions, facts } = analysis;
-  const dominant = dominantPhase(analysis);
-  return {
-    dominant,
-    whatIf:
-      dominant && predictions && boundedOutage(predictions) && facts.config
-        ? whatIf(predictionInput(analysis, facts.config, predictions.mode), dominant.phase)
-        : [],
-  };
+  const { facts, scenario, routeOutages } = analysis;
+  const outages = isUpperLimit(scenario.expect.writeOutage)
+    ? []
+    : timeRecords(routeOutages[0].records, facts.config, analysis);
+  const quickest = outages.length > 0 && findQuickestTimers(outages, analysis);
+  return { dominant: dominantPhase(analysis), ...(quickest && { quickest }) };
 }
 
 export function failoverResult(analysis: Analysis, failover: FailoverFacts): Failover {

@@ -59,10 +59,10 @@ export interface Configuration {
   /** Only of a twin, which can be given a consumer. */
   consumerSlot?: ConsumerSlot | undefined;
   dcsMembers?: number | undefined;
+  /** The DCS is the API of Kubernetes. Its one address does not tell how many members it has. */
+  isDcsOfPods?: boolean | undefined;
   /** The longest that the DCS takes to elect a new leader of its own. */
   dcsElectionMs?: number | undefined;
-  /** How the user shortens that, as an imperative. */
-  quickerElection?: string | undefined;
   /** The retry_timeout to recommend, if this DCS needs more than `ENOUGH_RETRY_TIMEOUT_S`. */
   enoughRetryTimeoutS?: number | undefined;
   /** How long the leader key surely lives after its last renewal. The DCS may grant more or less than ttl. */

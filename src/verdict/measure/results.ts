@@ -1,3 +1,4 @@
+import type { FixAdvice } from '../../scenario/file/files-say.js';
 import type { DurationRange } from '../../core/units.js';
 import type { Interval } from '../../core/interval.js';
 import type { PhaseName } from '../model/phases.js';
@@ -54,8 +55,8 @@ export interface Timings {
   phases: Partial<Record<PhaseName, PhaseTiming>>;
   /** The phase that took most of the outage and the setting that governs it; null where there was no failover. */
   dominant: { phase: PhaseName; sentence: string } | null;
-  /** What the model predicts for other values of the settings that govern the dominant phase. Absent in older runs. */
-  whatIf?: WhatIf[];
+  /** The changes of timers that would shorten the outage most. Only in a run that has no limit for it. */
+  quickest?: FixAdvice;
   /** Only for a fault with `repeat: until-demotion`. */
   harmlessCut?: HarmlessCut;
 }
@@ -93,23 +94,6 @@ export interface Failover extends FailoverTimings {
   wasPromoted?: false;
   timelineBefore: number | null;
   timelineAfter: number | null;
-}
-
-/** The predictions for each value of one setting, with all other settings as they were. */
-export interface WhatIf {
-  /** The name that its program gives it: `ttl`. */
-  setting: string;
-  /** What a smaller value costs, in words. */
-  cost: string;
-  rows: {
-    value: string;
-    /** Whether this is the value of the run. */
-    inForce: boolean;
-    /** The dominant phase. */
-    phase: DurationRange;
-    /** T1 → T8. */
-    outage: DurationRange;
-  }[];
 }
 
 /** Ids of the first events behind each count. */

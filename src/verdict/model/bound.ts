@@ -23,8 +23,6 @@ export interface TimerInput {
   standbyAhead?: 'follows' | 'stays-out' | undefined;
   /** PostgreSQL's wal_sender_timeout; absent where it is off or unknown. */
   senderTimeoutMs?: number | undefined;
-  /** How long the user's keepalived takes to give the address to a new leader. */
-  followMs?: number | undefined;
 }
 
 export interface PredictionInput extends TimerInput {

@@ -110,10 +110,19 @@ const TIMERS = {
     track: 'router',
     isOfRouter: true,
     settings: ({ config }) => findPolling(config)?.settings ?? [],
-    longestMs: ({ config, followMs = 0 }) => {
+    longestMs: ({ config }) => {
       const { intervalMs = 0, confirmMs = 0 } = findPolling(config) ?? {};
-      return Math.max(intervalMs + confirmMs, followMs);
+      return Math.max(intervalMs + confirmMs, config.vip?.keepalived?.followMs ?? 0);
     },
+  },
+  /** A host that lives on keeps the virtual IP until its check has failed `fall` times. */
+  'address-leaves': {
+    of: "keepalived's checks",
+    phase: 'routing',
+    track: 'alongside',
+    isOfRouter: true,
+    settings: () => ['interval', 'fall', 'advert_int'].map((name) => ({ program: 'keepalived', name })),
+    longestMs: ({ config }) => config.vip?.keepalived?.leaveMs ?? 0,
   },
   'pooler-retry': {
     of: "PgBouncer's next attempt",

@@ -72,19 +72,11 @@ describe('html', () => {
     expect(text).toMatch(/The phase detection took 24\.0 s, 3\.50 s more than predicted: 18\.0 – 20\.5 s/);
   });
 
-  test('other values of the dominant setting stand beside the one of this run', () => {
+  test('has the shortest safe timers with their cost', () => {
     const { result, events } = exampleRun();
-    const row = (seconds: number, inForce: boolean) => ({
-      value: `${seconds} s`,
-      inForce,
-      phase: { minMs: seconds * 1000 - 1500, maxMs: seconds * 1000 + 500 },
-      outage: { minMs: seconds * 1000 - 1000, maxMs: seconds * 1000 + 12_000 },
-    });
-    const whatIf = [{ setting: 'ttl', cost: 'a shorter one', rows: [row(20, true), row(30, false)] }];
-    const text = page({ result: { ...result, timings: { ...result.timings, whatIf } }, events });
-    expect(text.replace(/<[^>]+>|\n/g, ' ').replace(/ +/g, ' ')).toMatch(
-      /ttl 20 s 18\.5 – 20\.5 s 19\.0 – 32\.0 s this run 30 s 28\.5 – 30\.5 s 29\.0 – 42\.0 s \+10\.0 s \+10\.0 s/,
-    );
+    const quickest = { changes: ['Set ttl: 20.'], cost: 'A stall demotes the leader.' };
+    const text = page({ result: { ...result, timings: { ...result.timings, quickest } }, events });
+    expect(text).toMatch(/The shortest safe timers.*Set ttl: 20\..*A stall demotes the leader\./s);
   });
 
   test('links to files only where they are', () => {

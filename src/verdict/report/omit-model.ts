@@ -11,7 +11,7 @@ export function omitModel(result: RunResult): RunResult {
   if (!limitsMs && !findLoadWorstCase(result)) return result;
   return {
     ...result,
-    timings: { ...omitRanges(timings), whatIf: [] },
+    timings: omitRanges(timings),
     failovers: failovers.map(omitRanges),
     ...(routes && {
       routes: routes.map((route) =>

@@ -1,9 +1,10 @@
 import type { DurationRange } from '../../core/units.js';
 import type { RunResult } from '../explain/run-result.js';
-import { numbers, onPage, small, soft, strong, type Block, type Section, type Span } from './document/model.js';
+import { numbers, onPage, soft, strong, type Block, type Section, type Span } from './document/model.js';
 import { linkEvents, type Shown } from './evidence.js';
 import { duration, MILESTONE_LABELS, moment, PHASE_LABELS, phaseBounds, range } from './format.js';
 import { hasRanges } from './omit-model.js';
+import { listFixRows } from './result/fixes.js';
 import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
 import { milestonesSeen, phasesSeen } from './shape/milestones-and-phases.js';
 import { waterfall } from './svg/waterfall.js';
@@ -12,7 +13,7 @@ import { formatLength, isOutageOpen, listHealedPhases } from './lower-bounds.js'
 import type { PhaseName } from '../model/phases.js';
 import type { FailoverTimings } from '../measure/results.js';
 
-/** The phases of each failover beside their predictions, and the predictions for other settings. */
+/** The phases of each failover beside their predictions, and what shorter timers would gain. */
 export function phasesSection(result: RunResult): Section {
   const failovers = forEachFailover(result, (timings) => {
     const open = { isOutageOpen: isOutageOpen(result, timings), phases: listHealedPhases(result, timings) };
@@ -24,7 +25,7 @@ export function phasesSection(result: RunResult): Section {
       !open.isOutageOpen && [strong(timings.dominant?.sentence ?? ''), listDeviations(timings)],
     ];
   });
-  const blocks = [failovers, soft(describeOmittedFailovers(result)), describeOtherSettings(result)];
+  const blocks = [failovers, soft(describeOmittedFailovers(result)), describeQuickest(result)];
   return { id: 'anatomy', title: 'Where the time went', blocks };
 }
 
@@ -69,31 +70,13 @@ function describeDeviation(ms: number, between: DurationRange, predicted: Durati
   return between.maxMs < predicted.minMs ? `${took}, ${duration(predicted.minMs - ms)} less than predicted` : null;
 }
 
-/** Predictions for other values of the settings that govern the longest phase. */
-function describeOtherSettings({ timings: { dominant, whatIf = [] } }: RunResult): Block {
-  if (!dominant || whatIf.length === 0) return false;
-  const cells = whatIf.flatMap(({ setting, rows }) => {
-    const now = rows.find(({ inForce }) => inForce)?.outage;
-    return rows.map(({ value, inForce, phase, outage }, index) => [
-      strong(index === 0 ? setting : ''),
-      inForce ? strong(value) : value,
-      range(phase.minMs, phase.maxMs),
-      range(outage.minMs, outage.maxMs),
-      ...(inForce || !now
-        ? [strong('this run'), '']
-        : [formatDifference(outage.minMs - now.minMs), formatDifference(outage.maxMs - now.maxMs)]),
-    ]);
-  });
-  const columns = ['setting', ...numbers('value', dominant.phase, 'writes down', 'at best', 'at worst')];
+function describeQuickest({ timings: { quickest } }: RunResult): Block {
+  if (!quickest) return false;
   return {
-    title: 'What the model predicts for other values, all else as it was',
+    title: 'The shortest safe timers',
     foldedIn: ['markdown', 'terminal'],
-    blocks: [{ columns, cells, isCompact: true }, small(whatIf.map(({ setting, cost }) => `${setting}: ${cost}. `))],
+    blocks: [{ rows: listFixRows(quickest) }],
   };
-}
-
-function formatDifference(ms: number): string {
-  return ms === 0 ? 'same' : `${ms > 0 ? '+' : '−'}${duration(Math.abs(ms))}`;
 }
 
 /** T0 … T9 of each failover, with observer and uncertainty. */

@@ -51,5 +51,4 @@ export const ADDRESS_MODEL: RouterModel = {
   writePolicy: () => policy('one address for writes'),
   readPolicy: () => policy('one address for writes'),
   describeEndpoint: (address) => `address ${address}`,
-  knobs: [],
 };

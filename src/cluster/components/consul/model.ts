@@ -89,8 +89,7 @@ export const consulModel: DcsModel = {
     // docs/reference/findings.md#dead-consul-server
     enoughRetryTimeoutS: 12,
     assumed: `Consul has its default raft_multiplier of ${DEFAULT_RAFT_MULTIPLIER}`,
-    quickerElection:
-      "set performance.raft_multiplier to 1 on Consul's servers, one at a time; then shorten ttl, to no less than loop_wait + 2 × retry_timeout",
+    quickerElection: "set performance.raft_multiplier to 1 on Consul's servers, one at a time",
   },
 };
 

@@ -3,7 +3,7 @@ import type { EffectiveConfig } from '../../../history/events.js';
 import { formatBound } from '../../../core/units.js';
 import type { Bound } from '../bound.js';
 import type { ProxyModel } from '../process-model.js';
-import type { SettingKnob, RouterModel, RoutingPolicy } from '../router-model.js';
+import type { RouterModel, RoutingPolicy } from '../router-model.js';
 import { acceptsLeaderOnly, passedBy } from './health-check.js';
 
 type HaproxyConfig = NonNullable<EffectiveConfig['haproxy']>;
@@ -112,27 +112,6 @@ function policyOf(check: string): RoutingPolicy {
   };
 }
 
-type NumericKey = {
-  [K in keyof HaproxyConfig]-?: HaproxyConfig[K] extends number ? K : never;
-}[keyof HaproxyConfig];
-
-const knob = (
-  setting: string,
-  key: NumericKey,
-  values: readonly number[],
-  cost: string,
-  isCount = false,
-): SettingKnob => ({
-  setting,
-  cost: () => cost,
-  isCount,
-  values,
-  read: (config) => settingsIn(config)[key],
-  write: (config, value) => ({ ...config, haproxy: { ...settingsIn(config), [key]: value } }),
-});
-
-const CHECKS = 'a shorter one asks the REST API of Patroni more often';
-
 /** What HAProxy contributes to predictions and verdicts. */
 export const HAPROXY_MODEL: RouterModel = {
   title: 'HAProxy',
@@ -156,11 +135,6 @@ export const HAPROXY_MODEL: RouterModel = {
   writePolicy: (config) => policyOf(settingsIn(config).rwCheck),
   readPolicy: (config) => policyOf(settingsIn(config).roCheck),
   describeEndpoint: (port) => `port ${port}`,
-  knobs: [
-    knob('HAProxy downinter', 'downinterMs', [500, 1000, 2000, 5000], CHECKS),
-    knob('HAProxy fastinter', 'fastinterMs', [250, 500, 1000, 2000], CHECKS),
-    knob('HAProxy rise', 'rwRise', [1, 2, 3], 'a smaller one trusts a server after fewer answers', true),
-  ],
 };
 
 export const HAPROXY_PROCESS: ProxyModel = {

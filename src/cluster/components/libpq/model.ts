@@ -51,7 +51,6 @@ export const LIBPQ_MODEL: RouterModel = {
   writePolicy: (config) => policyOf(routeOf(config).write),
   readPolicy: (config) => policyOf(routeOf(config).read),
   describeEndpoint: (attribute) => `target_session_attrs=${attribute}`,
-  knobs: [],
 };
 
 function policyOf(attribute: string) {

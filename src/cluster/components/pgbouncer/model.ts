@@ -6,7 +6,7 @@ import { KEEPALIVED_MODEL } from '../keepalived/model.js';
 import { KEEPALIVED_LEADER_MODEL } from '../keepalived-leader/model.js';
 import { LIBPQ_MODEL } from '../libpq/model.js';
 import type { ProxyModel } from '../process-model.js';
-import type { Polling, RouterModel, RoutingPolicy, SettingKnob } from '../router-model.js';
+import type { Polling, RouterModel, RoutingPolicy } from '../router-model.js';
 import { VIP_MANAGER_HAPROXY_MODEL, VIP_MANAGER_MODEL } from '../vip-manager/model.js';
 
 type PgbouncerConfig = NonNullable<EffectiveConfig['pgbouncer']>;
@@ -41,32 +41,6 @@ export function withUsersPooler(attempt: Attempt, { pooler }: EffectiveConfig, m
   const assumed = pooler.loginRetryMs === undefined ? ' (its default: the pooler was not read)' : '';
   return { maxMs: attempt.maxMs + own.maxMs, rule: `${attempt.rule} + ${own.rule}${assumed}` };
 }
-
-type NumericKey = {
-  [K in keyof PgbouncerConfig]-?: PgbouncerConfig[K] extends number ? K : never;
-}[keyof PgbouncerConfig];
-
-const knob = (own: string, key: NumericKey, values: readonly number[], cost: string): SettingKnob => ({
-  setting: `PgBouncer ${own}`,
-  cost: () => cost,
-  isCount: false,
-  values,
-  read: (config) => settingsIn(config)[key],
-  write: (config, value) => ({ ...config, pgbouncer: { ...settingsIn(config), [key]: value } }),
-});
-
-const RETRY = knob(
-  'server_login_retry',
-  'serverLoginRetryMs',
-  [1000, 2000, 5000],
-  'a shorter one connects more often to a server that is down',
-);
-const CONNECT = knob(
-  'server_connect_timeout',
-  'serverConnectTimeoutMs',
-  [1000, 2000, 5000],
-  'a shorter one gives up on a server that is slow to accept',
-);
 
 /**
  * A route to the PgBouncer beside each PostgreSQL. After a failover, clients are at that of the new leader. It has
@@ -117,7 +91,6 @@ export const PGBOUNCER_HAPROXY_MODEL: RouterModel = {
   polling: (config) => addRetry(HAPROXY_MODEL.polling?.(config), settingsIn(config).serverLoginRetryMs),
   attempt: (config) => retry(settingsIn(config)),
   describeEndpoint: database,
-  knobs: [...HAPROXY_MODEL.knobs, RETRY],
 };
 
 /** PgBouncer in front of an address that follows the leader. */
@@ -131,7 +104,6 @@ export const PGBOUNCER_ADDRESS_MODEL: RouterModel = {
   noticeMs: (config) => moverOf(config).noticeMs(config),
   attempt: (config) => retry(settingsIn(config)),
   describeEndpoint: database,
-  knobs: [RETRY],
 };
 
 function moverOf({ vip }: EffectiveConfig): RouterModel {
@@ -172,7 +144,6 @@ export const PGBOUNCER_HOSTS_MODEL: RouterModel = {
   writePolicy: anyHost,
   readPolicy: anyHost,
   describeEndpoint: database,
-  knobs: [CONNECT, RETRY],
 };
 
 export const PGBOUNCER_PROCESS: ProxyModel = {

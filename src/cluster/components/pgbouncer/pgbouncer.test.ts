@@ -74,11 +74,6 @@ describe('the models', () => {
     });
     expect(PGBOUNCER_HOSTS_MODEL.untilGivenUp(hosts, 'silent').maxMs).toBe(Number.POSITIVE_INFINITY);
   });
-
-  it('knows which settings to vary', () => {
-    for (const { read, write } of [...PGBOUNCER_HOSTS_MODEL.knobs, ...PGBOUNCER_HAPROXY_MODEL.knobs])
-      expect(read(write(config(), 1234))).toBe(1234);
-  });
 });
 
 describe('SHOW SERVERS', () => {

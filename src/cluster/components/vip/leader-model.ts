@@ -32,6 +32,5 @@ export function leaderModel(
     writePolicy: () => ({ ...policy, isAddress: true }),
     readPolicy: () => policy,
     describeEndpoint: (address) => `address ${address}`,
-    knobs: [],
   };
 }

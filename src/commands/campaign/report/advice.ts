@@ -4,10 +4,12 @@ import { listMistakeRows, listNextSteps, listQuestionRows } from '../../../verdi
 import { listScopeRows } from '../../../verdict/report/result/remarks.js';
 import type { Cell } from '../campaign.js';
 
+type Mistakes = NonNullable<NonNullable<Cell['rounds'][number]['advice']>['mistakes']>;
+
 /** What the user's files say about the rounds, in the lines of a run's result. Each point stands once. */
 export function listAdviceRows(cells: readonly Cell[], packageFolder?: string): Row[] {
   const all = cells.flatMap(({ rounds }) => rounds.flatMap(({ advice }) => advice ?? []));
-  const mistakes = keepDistinct(all.flatMap((one) => one.mistakes ?? []));
+  const mistakes = keepDistinct(cells.flatMap(listMistakes));
   const questions = keepDistinct(all.flatMap((one) => one.questions ?? []));
   return [
     ...mistakes.flatMap(listMistakeRows),
@@ -22,6 +24,15 @@ export function listAdviceRows(cells: readonly Cell[], packageFolder?: string): 
       accepted: keepDistinct(all.flatMap((one) => one.accepted ?? [])),
     }),
   ];
+}
+
+/** Each round has its own fix of the timers. That of the longest worst case is enough for all. */
+function listMistakes({ rounds }: Cell): Mistakes {
+  const all = rounds.flatMap(({ advice }) => advice?.mistakes ?? []);
+  const findNowMs = ({ fixes = [] }: Mistakes[number]): number =>
+    Math.max(0, ...fixes.map(({ outage }) => outage?.nowMs ?? 0));
+  const [longest] = all.toSorted((a, b) => findNowMs(b) - findNowMs(a));
+  return all.filter((one) => one === longest || findNowMs(one) === 0);
 }
 
 function keepDistinct<Item>(items: readonly Item[]): Item[] {

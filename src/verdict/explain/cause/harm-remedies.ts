@@ -9,7 +9,6 @@ import { findPromotedWithoutKey } from '../../measure/failover/promotion.js';
 import { findTwinTimeline } from '../../measure/rejoin/twin-timelines.js';
 import { ASK_FOR_PRIMARY } from '../../measure/routes/client-cause.js';
 import { hasUnprotectedCommit } from '../../measure/writes/unprotected-commits.js';
-import { HANG_MS } from './links.js';
 import { findStalePromotion, findUnsynchronousPromotion, isLostToStalePromotion } from './promotions.js';
 import { findRefusedStep } from './refusals.js';
 import { listTried, type Remedy } from './remedy.js';
@@ -111,21 +110,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     checks: ['clients'],
     when: ({ clients }) => clients.some(({ service, cause }) => service && cause?.kind === 'read-only'),
   },
-  {
-    text: 'So that the leader takes reads while no replica can, {do:reads-on-leader}.',
-    rule: 'single-read-replica',
-    checks: ['read-outage'],
-    when: hadOnlyLeaderForReads,
-  },
 ];
-
-function hadOnlyLeaderForReads({ facts, readOutage: { main } }: Analysis): boolean {
-  if (!main || !facts.config?.haproxy || passedBy(facts.config.haproxy.roCheck) !== 'replicas') return false;
-  const middleMs = (main.fromMs + main.toMs) / 2;
-  const changes = facts.proxyServers.filter(({ backend, t }) => backend === 'postgres_ro' && t <= middleMs);
-  const isAnyUp = [...new Map(changes.map(({ server, up }) => [server, up])).values()].includes(true);
-  return changes.length > 0 && !isAnyUp && facts.acks.some(({ t }) => Math.abs(t - middleMs) < HANG_MS);
-}
 
 /** Whether Patroni refused a switchover for want of a synchronous standby, while every replica had the tag nosync. */
 function lacksStandbyByTags(analysis: Analysis): boolean {

@@ -5,10 +5,8 @@ import { faultOf } from '../../../scenario/faults/registry.js';
 import { upperBound } from '../../checks/kinds/write-outage.js';
 import { findBar, findSyncKey } from '../../measure/cluster/sync-key.js';
 import type { Injection } from '../../measure/events/injections.js';
-import { LEAST_TTL_MS } from '../dominant-phase.js';
 import type { Holdup } from '../../measure/failover/holdups.js';
 import { isPrimary } from '../../measure/failover/leader.js';
-import { durationOf } from '../../../core/interval.js';
 import type { LinkInRun } from './describe-link.js';
 import { listTaggedStandbys } from './election.js';
 import { findRestart, HANG_MS, isWithin } from './links.js';
@@ -37,19 +35,6 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     text: 'A leader goes on without its DCS for about `retry_timeout`. To outlast this fault, make that longer than the fault, and keep `ttl` at least `loop_wait` + 3 × `retry_timeout`. Every failover then takes longer.',
     leader: ['stays'],
     when: (link) => hasLogged(link, WITHOUT_DCS) && isShortFault(link) && !link.analysis.outage.neverEnded,
-  },
-  {
-    text: 'A shorter `ttl` shortens the wait, down to 20 s, and must stay at least `loop_wait` + 3 × `retry_timeout`.',
-    rule: 'slow-failover',
-    when: (link) =>
-      hasWaitedForExpiry(link) &&
-      (findLimitMs(link) ?? 0) > LEAST_TTL_MS &&
-      wouldMeetLimit(link, (link.patroni?.ttlMs ?? 0) - LEAST_TTL_MS),
-  },
-  {
-    text: 'Patroni accepts no `ttl` below 20 s, which is too long for this limit. Only a switchover or a clean stop of Patroni is quicker, since it gives the key up.',
-    rule: 'slow-failover',
-    when: (link) => hasWaitedForExpiry(link) && (findLimitMs(link) ?? Infinity) <= LEAST_TTL_MS,
   },
   {
     text: 'In maintenance mode Patroni neither restarts, promotes nor demotes a node. {Do:end-pause}.',
@@ -116,7 +101,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
       hadCandidate(link) &&
       // A changed setting would keep the next leader from starting too.
       !link.analysis.facts.steps.some(({ name }) => name === 'configure') &&
-      (link.analysis.scenario.expect.leader === 'changes' || wouldMeetLimit(link, link.ms - HANDOVER_MS)),
+      link.analysis.scenario.expect.leader === 'changes',
   },
   {
     text: 'Patroni keeps the key until the shutdown is over. Before planned work, {do:disconnect-consumer}.',
@@ -167,12 +152,6 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     // HAProxy names the layer at which a check failed. Layer 4 is the connection.
     when: (link) => link.kind === 'marked-down' && /L4|Layer4/.test(link.said ?? '') && !isWithinChecks(link),
   },
-  {
-    text: "Shorten the proxy's checks: it takes a server in after `rise` checks, and drops one after `fall`, each `inter` or `fastinter` apart.",
-    rule: 'slow-failover',
-    when: (link) =>
-      link.kind !== 'proxy-down' && link.link === 'proxy' && isWithinChecks(link) && wouldMeetLimit(link, link.ms),
-  },
 ];
 
 /** Patroni tries the failsafe mode just before it logs this, and nowhere else (ha.py, _handle_dcs_error). */
@@ -219,11 +198,6 @@ function findLimitMs({ analysis }: LinkInRun): number | undefined {
   return writeOutage === 'predicted' ? undefined : (upperBound(analysis) ?? undefined);
 }
 
-function wouldMeetLimit(link: LinkInRun, savedMs: number): boolean {
-  const isLengthKnown = !link.analysis.outage.neverEnded && !link.isOutlasted;
-  return savedMs > 0 && isLengthKnown && durationOf(link.outage) - savedMs < (findLimitMs(link) ?? 0);
-}
-
 function reachesAllMembers(link: LinkInRun): boolean {
   const { patroniNodes, members } = link.analysis.facts;
   const isCutFromDcs = ({ step }: Injection): boolean => step !== null && 'from' in step && isAllOfDcs(step.from);
@@ -231,17 +205,6 @@ function reachesAllMembers(link: LinkInRun): boolean {
     members.findLast(({ node, t }) => node === name && t <= link.outage.fromMs)?.reachable === true;
   const faults = listFaults(link).filter(({ node }) => patroniNodes.includes(node));
   return faults.every(isCutFromDcs) && patroniNodes.every((node) => node === link.leader || answers(node));
-}
-
-/** Whether a replica took over as soon as the key had expired. */
-function hasWaitedForExpiry(link: LinkInRun): boolean {
-  const { leadership, outage, holdups, scenario } = link.analysis;
-  // A leader that should have stayed is not helped by a quicker failover.
-  if (scenario.expect.leader === 'stays') return false;
-  const hasTakenOver = leadership.change !== null && !outage.neverEnded && holdups.length === 0;
-  // A stop that was cut short would have given the key up.
-  const hasDied = link.kind === 'leader-silent' && !hasLogged(link, /received fast shutdown/);
-  return hasTakenOver && (hasDied || link.kind === 'leader-cut-off');
 }
 
 function listHoldupsOfReplicas({ link, leader, analysis: { holdups } }: LinkInRun): Holdup['kind'][] {

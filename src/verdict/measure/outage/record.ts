@@ -112,7 +112,13 @@ export function recordWait(sender: string, { fromMs, toMs }: Interval, evidence:
 export function dropUnused(record: OutageRecord): OutageRecord {
   return {
     ...record,
-    timers: record.timers.map((timer) => ({ ...timer, unusedMs: 0, unknownMs: 0, isEndless: undefined })),
+    timers: record.timers.map((timer) => ({
+      sparedMs: timer.unusedMs,
+      ...timer,
+      unusedMs: 0,
+      unknownMs: 0,
+      isEndless: undefined,
+    })),
   };
 }
 

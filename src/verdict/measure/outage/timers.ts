@@ -26,6 +26,8 @@ export interface Timer extends Term {
   used?: Interval;
   /** How much longer it would have run at its worst timing. */
   unusedMs: number;
+  /** `unusedMs` as it was, where the limit is about this run alone. */
+  sparedMs?: number;
   /** The run does not show when it ended, so up to this much more may be unused. */
   unknownMs?: number;
 }
@@ -45,6 +47,9 @@ const SEEN_APART_MS = 1000;
 const ENDS_RECEIVER = ['container', 'postmaster'];
 /** What a node logs once Patroni has noticed that PostgreSQL has crashed. */
 const NOTICED_CRASH: readonly LogTag[] = ['holdup', 'crash-recovery', 'demoting'];
+
+/** What PgBouncer answers while server_login_retry runs; older releases have the second text. */
+const POOLER_PAUSES = /server_login_retry|pgbouncer cannot connect to server/;
 
 /** Returns the timers of one outage of a route. `facts` are those of that route. */
 export function listTimers(outage: Outage<Write>, facts: Facts, analysis: Analysis): Timer[] {
@@ -242,15 +247,30 @@ function measureRouter(seen: Seen): Timer[] {
     ? facts.vipMoves.find((one) => isInside(one.t, outage) && one.held && one.node === node)
     : views.find((one, index) => isInside(one.t, outage) && one.up && views[index - 1]?.up === false);
   const taken = facts.leaderKeys.find((one) => isInside(one.t, outage) && one.op === 'put' && one.holder === node);
-  if (!taken && !admitted) return [];
   const direct = facts.directWrites.find((one) => one.target === node && one.outcome === 'ok' && one.startMs > fromMs);
   const writableMs = Math.min(direct?.t ?? toMs, toMs);
+  if (!taken && !admitted)
+    return polling.retryMs === undefined ? [] : measurePoolerPause(seen, writableMs, polling.retryMs);
   // The check follows the leader key, which comes before the promotion.
   const readyMs = Math.min(taken?.t ?? writableMs, toMs);
   const routedMs = Math.min(Math.max(admitted?.t ?? toMs, writableMs), toMs);
   const ran = measure('router-checks', seen, readyMs, routedMs);
   const checks = { ...ran, unusedMs: Math.min(ran.unusedMs, polling.intervalMs) };
   return polling.retryMs === undefined ? [checks] : [checks, measure('pooler-retry', seen, routedMs, toMs)];
+}
+
+/** A pooler also pauses when its server was away for a moment without a failover. Its errors show that. */
+function measurePoolerPause(seen: Seen, writableMs: number, retryMs: number): Timer[] {
+  const { analysis, facts, outage } = seen;
+  if (!facts.writes.some(({ t, message = '' }) => isInside(t, outage) && POOLER_PAUSES.test(message))) return [];
+  const signsMs = [
+    ...facts.proxyServers.filter(({ backend, up }) => backend === 'postgres_rw' && up).map(({ t }) => t),
+    ...analysis.injections.flatMap(({ effective, healing }) =>
+      [effective?.t, healing?.t].filter((t) => t !== undefined),
+    ),
+  ];
+  const backMs = Math.max(writableMs, outage.toMs - retryMs, ...signsMs.filter((t) => t <= outage.toMs));
+  return [measure('pooler-retry', seen, backMs, outage.toMs)];
 }
 
 /** In strict mode, the wait for a standby that has to rewind counts whether this run has met it or not. */

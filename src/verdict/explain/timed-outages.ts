@@ -1,0 +1,75 @@
+import { routerModelOf } from '../../cluster/components/router-models.js';
+import { totalOf } from '../../core/interval.js';
+import type { EffectiveConfig } from '../../history/events.js';
+import type { Analysis } from '../measure/analysis.js';
+import { predictionInput } from '../measure/failover/prediction-input.js';
+import { listUnused, type OutageRecord } from '../measure/outage/record.js';
+import type { TimedOutage } from '../model/adviser.js';
+import { sumTerms, type Term } from '../model/terms.js';
+import { createTerm, listFailoverTimers } from '../model/timers.js';
+
+/** Turns the records of a run into the sums that the adviser repeats with other settings. */
+
+/** What the old leader takes to give its key up after a crash, and a replica to take it. */
+const HANDOVER_MS = 1000;
+
+/** Returns the sums of those records that have a worst case. `inForce` are the settings of their route. */
+export function timeRecords(
+  records: readonly OutageRecord[],
+  inForce: EffectiveConfig | null,
+  analysis: Analysis,
+): TimedOutage[] {
+  if (!inForce) return [];
+  // The timers were measured without what an unread DCS may add.
+  const { isUnread: _isUnread, ...dcs } = inForce.dcs ?? {};
+  const config = { ...inForce, dcs };
+  return records.filter(hasWorstCase).map(({ parts, timers }) => {
+    // Even a limit that is about one run is met for certain only by the worst case.
+    const unused = listUnused(timers.map((timer) => ({ ...timer, unusedMs: timer.sparedMs ?? timer.unusedMs })));
+    const worstMs = unused.reduce((sum, { ms }) => sum + ms, totalOf(parts));
+    const terms = [
+      ...timers,
+      ...listHiddenDrop(timers, config, analysis).filter((one) => one.longestMs(config) <= worstMs),
+    ];
+    const outage = { terms, config, restMs: worstMs - sumTerms(terms, config) };
+    return analysis.predictions?.mode === 'crash-in-place' ? allowForDrop(outage, analysis) : outage;
+  });
+}
+
+/** A heal that follows the failover has not cut its timers short. */
+function hasWorstCase({ end, timers }: OutageRecord): boolean {
+  if (timers.some(({ isEndless }) => isEndless)) return false;
+  return !end || (end.kind === 'healed' && timers.some(({ name }) => name === 'leader-key'));
+}
+
+/** A record lacks the router's wait for a silent leader if that was over sooner. A shorter ttl can bring it out. */
+function listHiddenDrop(timers: readonly Term[], config: EffectiveConfig, analysis: Analysis): Term[] {
+  const mode = analysis.predictions?.mode;
+  const has = (wanted: string): boolean => timers.some(({ name }) => name === wanted);
+  if ((mode !== 'gone' && mode !== 'isolated') || !has('leader-key') || has('leader-drop')) return [];
+  return [createTerm('leader-drop', predictionInput(analysis, config, mode))];
+}
+
+/** After a restart in place, the router has to admit the leader only if it has dropped it. Other timers can change that. */
+function allowForDrop(outage: TimedOutage, analysis: Analysis): TimedOutage {
+  const { terms, config, restMs } = outage;
+  const router = routerModelOf(config);
+  const loop = terms.find(({ name }) => name === 'leader-loop');
+  if (!loop || !router.polling?.(config)) return outage;
+  const checks = createTerm('router-checks', predictionInput(analysis, config, 'crash-in-place'));
+  const findDropMs = (one: EffectiveConfig): number => router.untilGivenUp(one, 'refused').minMs;
+  const hasRun = terms.some(({ name }) => name === checks.name);
+  const mayDrop = (one: EffectiveConfig): boolean =>
+    one === config ? hasRun : loop.longestMs(one) + restMs > findDropMs(one);
+  const ifDropped: Term = { ...checks, longestMs: (one) => (mayDrop(one) ? checks.longestMs(one) : 0) };
+  return { ...outage, terms: [...terms.filter(({ name }) => name !== checks.name), ifDropped] };
+}
+
+/** Estimates the outage of a crash after which Patroni fails over at once. */
+export function timeCrashFailover(config: EffectiveConfig, analysis: Analysis): TimedOutage {
+  const input = predictionInput(analysis, config, 'crash-failover');
+  const ofDeadHost = ['dcs-election', 'leader-key', 'dead-peer', 'leader-drop'];
+  const names = listFailoverTimers(input).filter((name) => !ofDeadHost.includes(name));
+  const terms = (['leader-loop', ...names] as const).map((name) => createTerm(name, input));
+  return { terms, config, restMs: HANDOVER_MS };
+}

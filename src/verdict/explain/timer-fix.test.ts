@@ -1,0 +1,87 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { judge } from '../judge/judge.js';
+import { askWorstCase, FAULT_MS, timeOutage, type Timing } from '../judge/testing/timed-outage.js';
+
+function findFix(rtoMs: number, timing: Timing = {}, builder = timeOutage(timing)) {
+  const { causes = [] } = judge(askWorstCase(rtoMs, timing), builder.events());
+  return causes.flatMap(({ fixes = [] }) => fixes).find(({ outage }) => outage);
+}
+
+const listEdits = (...question: Parameters<typeof findFix>) =>
+  findFix(...question)?.edits?.map((edit) =>
+    edit.of === 'dynamic' ? `${edit.path[0]}=${edit.value}` : edit.of === 'proxy' && edit.option,
+  );
+
+const SWITCHOVER: Timing = {
+  step: { fault: 'operation', operation: 'switchover', target: 'leader' },
+  keyGone: 1200,
+  keyTaken: 1400,
+};
+
+/** Patroni notices the crash after 9.3 s, and PostgreSQL then recovers. */
+function crash(recoveryMs: number) {
+  const step = { fault: 'process', target: 'leader', process: 'postmaster', signal: 'kill', hold: '60s' };
+  const timing = { step, keyGone: null, firstWrite: 9300 + recoveryMs };
+  const builder = timeOutage(timing).log(FAULT_MS + 9300, 'patroni1', 'crash-recovery');
+  return [timing, builder] as const;
+}
+
+it.each([
+  [36_000, ['downinter', 'fastinter']],
+  [28_000, ['downinter', 'fastinter', 'ttl=20', 'loop_wait=2', 'retry_timeout=6', 'failsafe_mode=true']],
+])('changes no more than a limit of %i ms needs', (rtoMs, edits) => {
+  expect(listEdits(rtoMs)).toEqual(edits);
+  expect(findFix(rtoMs)?.outage?.worstMs).toBeLessThan(rtoMs);
+});
+
+it('leaves ttl alone after a switchover', () => {
+  expect(listEdits(5000, SWITCHOVER)).toEqual(['downinter', 'fastinter']);
+});
+
+it('shortens loop_wait where Patroni was slow to notice a crash', () => {
+  expect(listEdits(8000, ...crash(400))).toEqual(['loop_wait=5']);
+});
+
+it('risks writes only for a recovery that alone misses the limit', () => {
+  expect(listEdits(45_000, ...crash(30_000))).toEqual(undefined);
+  expect(listEdits(38_000, ...crash(30_000))).not.toContain('primary_start_timeout=0');
+  expect(listEdits(25_000, ...crash(30_000))).toEqual(['primary_start_timeout=0']);
+});
+
+it('says what remains of a limit that no timers meet', () => {
+  const fix = findFix(15_000);
+  expect([fix?.set?.[0], fix?.rtoMs]).toEqual(['ttl=20', 26_000]);
+  expect(fix?.changes.at(-1)).toContain('20.5 s for the leader key');
+});
+
+it('has no fix for time that no timer explains', () => {
+  expect(findFix(40_000, { firstWrite: 90_000 })).toBeUndefined();
+});
+
+it('has none where only the heal has ended the outage', () => {
+  expect(findFix(30_000, { firstWrite: null })).toBeUndefined();
+});
+
+it('keeps retry_timeout above an election of the DCS, or shortens that too', () => {
+  const { edits = [] } = findFix(30_000, { config: { dcs: { electionMs: 5000 } } }) ?? {};
+  expect(edits.find(({ of }) => of === 'hand')?.value).toContain('election timeout');
+  expect(edits).toContainEqual({ of: 'dynamic', path: ['retry_timeout'], value: 6 });
+});
+
+it('offers no ttl without room for three retries, and a fix is enough or names another limit', () => {
+  const timers = fc.record({ loop: fc.integer({ min: 1, max: 15 }), retry: fc.integer({ min: 3, max: 15 }) });
+  const property = fc.property(timers, fc.integer({ min: 10, max: 33 }), ({ loop, retry }, rto) => {
+    fc.pre(loop + 2 * retry <= 30);
+    const fix = findFix(1000 * rto, { config: { patroni: { loopWaitMs: 1000 * loop, retryTimeoutMs: 1000 * retry } } });
+    const read = (name: string) => Number(fix?.set?.find((one) => one.startsWith(name))?.split('=')[1]);
+    const leastTtl = Math.max(20, (read('loop_wait') || loop) + 3 * (read('retry_timeout') || retry));
+    expect(read('ttl') || Infinity).toBeGreaterThanOrEqual(leastTtl);
+    expect(fix?.outage?.worstMs).toBeLessThanOrEqual(fix?.rtoMs ?? 1000 * rto);
+  });
+  const examples = [
+    [{ loop: 10, retry: 5 }, 10],
+    [{ loop: 2, retry: 9 }, 10],
+  ];
+  fc.assert(property, { seed: 1, numRuns: 20, examples });
+});
