@@ -49,6 +49,15 @@ export const DRIVERS: Readonly<Record<DriverName, Driver>> = {
   libpq: { takesLoad: true },
 };
 
+/** The settings of the built-in drivers that end a request on a silent connection, each with its unit in ms. */
+const REQUEST_TIMEOUTS = { query_timeout: 1, tcp_user_timeout: 1, deadline: 1000, socketTimeout: 1000 };
+
+/** How long a built-in driver waits for an answer on a silent connection; Infinity if it sets no limit. */
+export function findRequestTimeoutMs(settings: ClientSettings): number {
+  const limitsMs = Object.entries(REQUEST_TIMEOUTS).map(([name, unitMs]) => Number(settings[name]) * unitMs);
+  return Math.min(...limitsMs.filter((ms) => ms > 0));
+}
+
 /** The load of a built-in client: a request at each interval, unless all its workers are busy. */
 export const CLIENT_LOAD = { intervalMs: 200, workers: 20 };
 

@@ -7,11 +7,11 @@ const LATEST = 1.1;
 /** Each pause is twice as long as the last, up to this (TCP_RTO_MAX). */
 const LONGEST_PAUSE_MS = 120_000;
 
-/** The latest that TCP sends a request again, once its address has been unreachable for `awayMs`. */
-function findRetransmissionMs(awayMs: number): number {
+/** The earliest that TCP sends a request again, once its address has been unreachable for `awayMs`. */
+export function findRetransmissionMs(awayMs: number): number {
   let [sentMs, pauseMs] = [0, FIRST_PAUSE_MS];
   while (sentMs < awayMs) [sentMs, pauseMs] = [sentMs + pauseMs, Math.min(2 * pauseMs, LONGEST_PAUSE_MS)];
-  return Math.round(LATEST * sentMs);
+  return sentMs;
 }
 
 /**
@@ -28,6 +28,7 @@ export function createRetransmission(
     of: "TCP's retransmission",
     phase: 'client',
     settings: ofAddress.flatMap(({ settings }) => settings),
-    longestMs: (other) => Math.min(timeoutMs, findRetransmissionMs(workMs + sumTerms(ofAddress, other))),
+    longestMs: (other) =>
+      Math.min(timeoutMs, Math.round(LATEST * findRetransmissionMs(workMs + sumTerms(ofAddress, other)))),
   };
 }

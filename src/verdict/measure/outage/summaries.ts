@@ -23,7 +23,9 @@ export function listOutageSummaries(analysis: Analysis): OutageSummary[] {
   const ofClients = analysis.clients.map((client) => listClientRecords(client, analysis));
   const ofSessions = [
     ...analysis.routeOutages.map((route) => findPartialOutage('writer', route, analysis)?.record),
-    ...analysis.clients.map((client) => recordLongestHang(client, analysis)).filter((record) => record?.end),
+    ...analysis.clients
+      .map((client) => recordLongestHang(client, analysis))
+      .filter((record) => record?.end ?? record?.timers.length),
   ].flatMap((record) => (record ? [[record]] : []));
   const ofReads = analysis.routeOutages.map((route) => listUnendedReads(route, analysis));
   return [...ofRoutes, ...ofClients, ...ofSessions, ...ofReads].flatMap((records) =>

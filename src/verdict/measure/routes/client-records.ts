@@ -1,10 +1,14 @@
 import { modelOf } from '../../../cluster/components/router-models.js';
+import { findRequestTimeoutMs } from '../../../scenario/clients/drivers.js';
+import { clientsOf } from '../../../scenario/clients/schema.js';
 import type { Analysis } from '../analysis.js';
 import { groupByFailure } from '../outage/downtime.js';
 import { findFreeingHeal } from '../outage/endless.js';
 import { recordWait, type OutageEnd, type OutageRecord } from '../outage/record.js';
 import { totalOf, type Interval } from '../../../core/interval.js';
 import { shareTimers, sortByWorstCase } from '../outage/route-records.js';
+import { measureClientRetransmission } from '../outage/stranded-writes.js';
+import type { Timer } from '../outage/timers.js';
 import type { ClientOutcome } from './clients.js';
 
 /** A request that ends sooner has not hung, whatever the limit. */
@@ -47,8 +51,19 @@ export function recordLongestHang(client: ClientOutcome, analysis: Analysis): Ou
   return {
     ...recordWait(name, hang, evidence),
     ...(isOfRoute && { workMs: shareTimers([hang], route).workMs }),
+    timers: listHangTimers(hang, client, analysis),
     end: hang.isUnanswered ? { kind: 'cut-short' } : heal,
   };
+}
+
+/** Only a built-in driver is known to have no other timeouts than those of its settings. */
+function listHangTimers(hang: Interval, client: ClientOutcome, { routeOutages, limits, scenario }: Analysis): Timer[] {
+  const route = routeOutages.find(({ name }) => name === client.route);
+  if (!route || !limits.writeOutage?.isWorstCase) return [];
+  const isBuiltIn = clientsOf(scenario.clients).some(
+    ({ name, driver }) => name === client.name && driver !== undefined,
+  );
+  return measureClientRetransmission(hang, route, isBuiltIn ? findRequestTimeoutMs(client.settings) : undefined);
 }
 
 /** A client that is back within moments of the cluster owes nothing to a heal that came in those moments. */
