@@ -2,6 +2,7 @@ import { packageVersion } from '../core/paths.js';
 import { clockFrom, newClockOrigin, wallNow, type Clock, type ClockOrigin } from '../core/clock.js';
 import { asChaosError, type ChaosError, BaselineError, InterruptedError, NotPossibleError } from '../core/errors.js';
 import { Cleanup } from '../core/cleanup.js';
+import { preferRemoval } from '../core/removal.js';
 import { sleep } from '../core/wait.js';
 import type { Cluster } from '../cluster/components/cluster.js';
 import { requireRoutesInReach } from '../cluster/components/vip/bridge-access.js';
@@ -134,7 +135,7 @@ class Run implements RunState {
     try {
       await this.phases();
     } catch (error) {
-      const thrown = asChaosError(this.signal.aborted ? this.signal.reason : error);
+      const thrown = asChaosError(this.signal.aborted ? this.signal.reason : preferRemoval(error));
       this.started.abort();
       const explained = await explainFailedStart(this, thrown, this.cluster).catch(() => thrown);
       failure = explainByMachine(explained, this.recorder.events, this.clock.now());

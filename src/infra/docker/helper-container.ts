@@ -1,11 +1,13 @@
 import type Docker from 'dockerode';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
+import { createRemovalError } from '../../core/removal.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { demultiplex } from './container-log.js';
 import { execute, type CommandOptions, type CommandResult } from './exec.js';
 import { forceRemove } from './force-remove.js';
 import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from './labels.js';
+import { isRemoved } from './removed.js';
 
 export interface HelperOptions {
   image: string;
@@ -112,6 +114,8 @@ export async function withContainer<T>(
         : error;
     });
     return await work(container);
+  } catch (error) {
+    throw (await isRemoved(container)) ? createRemovalError(`a helper (${container.id.slice(0, 12)})`) : error;
   } finally {
     await forceRemove(container).catch(() => undefined);
   }

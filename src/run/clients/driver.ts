@@ -1,3 +1,4 @@
+import { createRemovalError } from '../../core/removal.js';
 import { ClientContainer } from '../../scenario/clients/container.js';
 import { clientWriteOf } from '../../scenario/clients/events.js';
 import type { Client } from '../../scenario/clients/schema.js';
@@ -12,6 +13,7 @@ export function createDriver(run: RunState, client: Client, { onWrite, onProblem
     onRequest: (request) => onWrite(clientWriteOf(request, name)),
     onConnect: (attempt) => run.record({ kind: 'client-connect', unc: 0, src: name, client: name, ...attempt }),
     onProblem,
+    onRemoved: () => run.crash(createRemovalError(`the client ${name}`)),
   });
   return {
     describeStart: () => ({}),

@@ -5,6 +5,7 @@ import type { Cluster } from '../../cluster/components/cluster.js';
 import { endpointsOf, type ClusterRoute } from '../../cluster/components/routers.js';
 import { needsClientTls } from '../../cluster/components/tls.js';
 import { messageOf } from '../../core/errors.js';
+import { createRemovalError } from '../../core/removal.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { write } from '../../core/output.js';
@@ -18,6 +19,7 @@ import type { Client } from '../../scenario/clients/schema.js';
 import { startProcess, type StartedService } from '../../scenario/clients/service/process.js';
 import { expandVariables } from '../../scenario/clients/service/template.js';
 import { buildDatabaseVariables, type Login } from '../../scenario/clients/service/variables.js';
+import { isRemoved } from '../../infra/docker/removed.js';
 import { joinNetwork } from '../load/start-client.js';
 import type { ReadyStack } from '../parts/part.js';
 import type { RunState } from '../run-state.js';
@@ -92,7 +94,11 @@ async function startContainer(
   const { runId, namespace } = await joinNetwork(run, stack.cluster, ports);
   const place = namespace ? { network: namespace.mode } : { ports };
   const container = await docker.createContainer(createOptionsOf({ ...plan, ...place, runId }));
-  const stop = (): Promise<void> => within(forceRemove(container), 'the removal of a service', timeout('tearDown'));
+  let isAsked = false;
+  const stop = (): Promise<void> => {
+    isAsked = true;
+    return within(forceRemove(container), 'the removal of a service', timeout('tearDown'));
+  };
   run.cleanup.add('a service', stop);
   if (authority !== undefined) {
     const archive = await archiveOf({ folder: '.', paths: [], made: { [AUTHORITY_IN_IMAGE]: authority } });
@@ -107,10 +113,13 @@ async function startContainer(
   } catch (error) {
     return { stop, ended: Promise.resolve(`did not start: ${messageOf(error)}`) };
   }
-  const ended = closed.then(() => {
+  const ended = closed.then(async () => {
     stdout.end();
     stderr.end();
-    return describeExit(container);
+    const exit = await describeExit(container);
+    if (!(await isRemoved(container)) || isAsked) return exit;
+    run.crash(createRemovalError(`the service ${service.name}`));
+    return 'was removed from outside';
   });
   const { NetworkSettings } = await docker.getContainer(namespace?.id ?? container.id).inspect();
   const published = NetworkSettings.Ports[port]?.[0]?.HostPort;

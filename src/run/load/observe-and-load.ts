@@ -1,4 +1,5 @@
 import { seededRandom } from '../../core/random.js';
+import { createRemovalError } from '../../core/removal.js';
 import type { AcceptedConnections } from '../../core/accepted-connections.js';
 import { poolModesIn } from '../../cluster/components/router-models.js';
 import { Injector } from '../../scenario/faults/injector.js';
@@ -113,6 +114,7 @@ async function startLoads(config: WorkloadConfig, run: RunState, cluster: Cluste
     const container = new ClientContainer(run, {
       onRequest: (request) => run.record(routeEventOf(request, name, writer)),
       onProblem: (problem, lastLines) => run.crash(clientError(name, problem, lastLines)),
+      onRemoved: () => run.crash(createRemovalError(`the client ${name}`)),
     });
     const client = { name, driver: route.route.client, settings: {} };
     await startClient(run, container, { client, cluster, route, writer });

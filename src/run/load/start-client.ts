@@ -9,6 +9,7 @@ import type { Cluster } from '../../cluster/components/cluster.js';
 import type { ClusterRoute } from '../../cluster/components/routers.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { write } from '../../core/output.js';
+import { createRemovalError } from '../../core/removal.js';
 import { maskPrinted } from '../../core/secrets/printed.js';
 import {
   CLIENT_ROLE,
@@ -24,6 +25,7 @@ import { ensureImages } from '../../infra/images/images.js';
 import { oneLine } from '../../verdict/report/terminal/text.js';
 import type { RunState } from '../run-state.js';
 import { isolatedNamespace } from '../../infra/docker/isolation.js';
+import { isRemoved } from '../../infra/docker/removed.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import { makePatient } from './outlast-rto.js';
 
@@ -77,8 +79,19 @@ export async function joinNetwork(
   const runId = run.options.keep ? runLabelOf(newRunOwner(false)) : cluster.runId;
   if (!cluster.topology.isIsolated) return { runId };
   const labels = { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runId, [ROLE_LABEL]: CLIENT_ROLE };
-  const namespace = await isolatedNamespace(requireDocker(run.options.engine).docker, cluster, labels, ports);
-  run.cleanup.add('the network of a client', () => namespace.remove());
+  const { docker } = requireDocker(run.options.engine);
+  const namespace = await isolatedNamespace(docker, cluster, labels, ports);
+  let isAsked = false;
+  run.cleanup.add('the network of a client', () => {
+    isAsked = true;
+    return namespace.remove();
+  });
+  // Without it the client is cut off, and would seem not to recover. A wait also fails if the container is gone.
+  const holder = docker.getContainer(namespace.id);
+  void Promise.allSettled([holder.wait()]).then(async () => {
+    if ((await isRemoved(holder)) && !isAsked)
+      run.crash(createRemovalError(`a client's network (${namespace.id.slice(0, 12)})`));
+  });
   return { runId, namespace };
 }
 

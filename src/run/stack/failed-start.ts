@@ -1,5 +1,6 @@
 import type { Cluster } from '../../cluster/components/cluster.js';
 import type { ChaosError } from '../../core/errors.js';
+import { findRemovedNode } from '../../infra/docker/removed.js';
 import { NoClusterError } from '../../targets/stack/no-cluster.js';
 import { saveLogs } from '../../targets/stack/save-logs.js';
 import type { RunState } from '../run-state.js';
@@ -28,6 +29,8 @@ export async function explainFailedStart(run: RunState, failure: ChaosError, clu
   if (!engine || project || hasLoad || failure.code === 'ENGINE_LOST') return failure;
   const logsDir = run.directory.file('logs');
   if (cluster) await saveLogs(engine.docker, cluster.runId, createLogSaver(run));
+  const removal = cluster && !run.options.signal.aborted && (await findRemovedNode(engine.docker, cluster.nodes));
+  if (removal) return removal;
   if (failure instanceof NoClusterError) return locateProblems(failure, scenario.stack, file);
   return failure.code === 'WAIT_TIMEOUT' ? quoteSavedLogs(failure, logsDir) : failure;
 }

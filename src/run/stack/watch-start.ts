@@ -8,6 +8,7 @@ import { sleep } from '../../core/wait.js';
 import type { ClusterProblem } from '../../history/no-cluster.js';
 import { lastLogLines, readStampedLog } from '../../infra/docker/container-log.js';
 import { runCommand } from '../../infra/docker/exec.js';
+import { findRemovedNode } from '../../infra/docker/removed.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 import { NoClusterError } from '../../targets/stack/no-cluster.js';
 import { wordsOf } from '../../cluster/topology/programs/refusals.js';
@@ -68,6 +69,8 @@ class StartWatch {
   }
 
   async look(): Promise<ChaosError | undefined> {
+    const removal = await findRemovedNode(this.starting.docker, this.starting.cluster.nodes);
+    if (removal) return removal;
     if (this.starting.wasHealthy) return this.findFailingNodes();
     const ended = await Promise.all(this.starting.cluster.nodes.map((node) => this.findEndedContainer(node)));
     return ended.find(Boolean) ?? this.findFailingNodes();

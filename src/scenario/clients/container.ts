@@ -8,6 +8,7 @@ import { within } from '../../core/wait.js';
 import { forceRemove } from '../../infra/docker/force-remove.js';
 import { CLIENT_ROLE, PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../../infra/docker/labels.js';
 import { packDependency } from '../../infra/images/installed-package.js';
+import { isRemoved } from '../../infra/docker/removed.js';
 import type { Access } from './access.js';
 import { lineWriter } from './output.js';
 import { ProtocolReader, type Connect, type Request } from './protocol.js';
@@ -26,6 +27,8 @@ export interface ClientListener {
   onConnect?: (attempt: Connect) => void;
   /** Called at most once, when the client ends unasked or breaks the protocol. */
   onProblem: (problem: string, lastLines: string[]) => void;
+  /** Called instead, if something else has removed its container. */
+  onRemoved: () => void;
 }
 
 const LAST_LINES = 10;
@@ -79,7 +82,9 @@ export class ClientContainer {
     const ended = closed.then(async () => {
       if (this.isAsked) return;
       for (const { rest } of [stdout, stderr]) this.remember(rest(), password);
-      this.complain(await describeExit(container));
+      const exit = await describeExit(container);
+      if (await isRemoved(container)) this.reportRemoval();
+      else this.complain(exit);
     });
     this.running = { container, ended };
   }
@@ -116,6 +121,11 @@ export class ClientContainer {
     const shown = hidden(line, password).slice(0, SHOWN_CHARACTERS);
     if (shown.trim() !== '') keep(this.lastLines, shown, LAST_LINES);
     return shown;
+  }
+
+  private reportRemoval(): void {
+    // The clean-up may have begun meanwhile.
+    if (!this.isAsked) this.listener.onRemoved();
   }
 
   private complain(problem: string): void {

@@ -8,6 +8,7 @@ import { composeUp } from './compose.js';
 import { closeTunnel, reachPorts } from './engine-tunnel.js';
 import { discover } from './discover.js';
 import type { Engine } from '../../infra/docker/engine.js';
+import { findRemovedNode } from '../../infra/docker/removed.js';
 import { relayPorts } from '../../infra/setup/relay.js';
 import type { StackImages } from '../../infra/images/images.js';
 import { stackImages } from '../../infra/setup/stack-images.js';
@@ -79,6 +80,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
   const credentials = newCredentials();
   const secrets = topology.tls && newTlsSecrets(engine);
   const random = seededRandom(options.seed ^ process.pid ^ Number.parseInt(runId.slice(0, 8), 16));
+  let started: Cluster['nodes'] = [];
   try {
     // Most callers have built them; some have a topology only by now.
     const needs = { composeFiles: composeFiles(options), packages: options.settings.packages };
@@ -116,6 +118,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     });
     const composeMs = performance.now() - startedAt;
     const found = await discover(engine, topology, runId);
+    started = found.nodes;
     const published = found.nodes.flatMap(({ ports }) => [...ports.values()].flatMap(({ port }) => port || []));
     await relayPorts(engine, published, runId);
     const plain = {
@@ -142,9 +145,10 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     cluster.versions = await addBinaryVersions(engine, cluster, needs.packages);
     return { cluster, times };
   } catch (error) {
+    const removal = options.signal.aborted ? undefined : await findRemovedNode(engine.docker, started);
     if (options.saveLog) await saveLogs(engine.docker, runId, options.saveLog);
     await removeStack(engine, runId).catch(() => undefined);
-    throw error;
+    throw removal ?? error;
   }
 }
 

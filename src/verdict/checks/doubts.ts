@@ -7,7 +7,7 @@ import { isCutShort } from '../measure/outage/downtime.js';
 import type { Check, Doubt } from './result.js';
 import { findDefinition, hasTag } from './index.js';
 import { listTwinDoubts } from './files-say.js';
-import { CONTAINER_REMOVED } from '../measure/harness/removal.js';
+import { CONTAINER_REMOVED } from '../../core/removal.js';
 import { describeSuspensions } from '../measure/harness/suspensions.js';
 import { isSeenHarm } from './verdict.js';
 

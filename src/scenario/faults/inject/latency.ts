@@ -1,7 +1,9 @@
+import { describeRemoval } from '../../../core/removal.js';
 import { timeout } from '../../../core/timeouts.js';
 import { waitFor } from '../../../core/wait.js';
 import { demultiplex } from '../../../infra/docker/container-log.js';
 import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../../../infra/docker/labels.js';
+import { isRemoved } from '../../../infra/docker/removed.js';
 import type { StackNode } from '../../../cluster/components/cluster.js';
 import { whileRulesStand } from '../lapse.js';
 import type { Duration } from '../../../core/duration.js';
@@ -45,11 +47,13 @@ function delayTcp(node: StackNode, parameters: Delay, context: FaultContext): In
   const { docker } = containerOf(context, node);
   const tag = context.newTag();
   const inject = () => redirectToProxy(node, parameters, tag, context);
+  const rulesLapse = whileRulesStand(node, context, tag, () => REDIRECTS);
   return {
     node,
     undo: { undo: 'stop-delay', ref: node.ref, node: node.name, tag },
     inject,
-    lapse: whileRulesStand(node, context, tag, () => REDIRECTS),
+    lapse: async () =>
+      (await isRemoved(docker.getContainer(tag))) ? describeRemoval(`its proxy (${tag})`) : rulesLapse(),
     again: async () => {
       await runScript(context, node, 'network', deleteRulesScript(tag));
       await removeByName(docker, tag);

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { createRemovalError } from '../../../core/removal.js';
 import { judge } from '../../judge/judge.js';
 import { AT, leaderKill, scenario } from '../../judge/testing/cases.js';
 import type { HistoryBuilder } from '../../judge/testing/history.js';
+import { withClient } from '../../judge/testing/red-clients.js';
 import { findRemoval } from '../../measure/harness/removal.js';
 
 const BASE = { unc: 0, src: 'runner' };
@@ -20,6 +22,15 @@ describe('a container that is removed', () => {
     expect(result.verdict).toBe('error');
     expect(result.checks.filter(({ verdict }) => verdict === 'fail')).toEqual([]);
     expect(result.headline).toContain('removed the container of patroni1');
+  });
+  it("is an error too if it was a client's, which therefore did not recover", () => {
+    const { code, message } = createRemovalError('the client shop');
+    const builder = withClient({ backMs: null, broke: { problem: 'was removed from outside', lastLines: [] } })
+      .without(({ t }) => t > AT.drain)
+      .add({ ...FAILED, t: AT.drain, code, message });
+    const result = run(builder);
+    expect([result.verdict, result.checks.filter(({ verdict }) => verdict === 'fail')]).toEqual(['error', []]);
+    expect(result.headline).toContain('removed the container of the client shop');
   });
   it('is no trouble in the tear-down', () => {
     expect(run(leaderKill().add(destroy(AT.end + 1))).verdict).toBe('pass');

@@ -1,7 +1,6 @@
+import { CONTAINER_REMOVED, describeRemoval } from '../../../core/removal.js';
 import type { Aborted, ContainerState, HistoryEvent } from '../../../history/events.js';
 import { findFault } from '../../../scenario/faults/registry.js';
-
-export const CONTAINER_REMOVED = 'CONTAINER_REMOVED';
 
 /** Returns the first removal of a node's container that neither a fault nor the tear-down has made. */
 export function findRemoval(events: readonly HistoryEvent[]): ContainerState | undefined {
@@ -17,16 +16,12 @@ export function findRemoval(events: readonly HistoryEvent[]): ContainerState | u
   return undefined;
 }
 
-export function describeRemoval({ node }: ContainerState): string {
-  return `something outside this run removed the container of ${node}`;
-}
-
 /** Ends a history at such a removal, as an error. What follows it is not the cluster's doing, nor the application's. */
 export function endAtRemoval(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const removal = findRemoval(events);
   if (!removal) return events;
   const { id, t, unc, src } = removal;
-  const message = describeRemoval(removal);
+  const message = describeRemoval(removal.node);
   const aborted: Aborted = { kind: 'aborted', id, t, unc, src, reason: 'error', code: CONTAINER_REMOVED, message };
   const isOfTearDown = (event: HistoryEvent): boolean =>
     (event.kind === 'phase' && event.phase === 'tear-down') || (event.kind === 'leftovers' && !!event.isUnfinished);
