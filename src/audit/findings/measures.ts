@@ -97,7 +97,7 @@ export function measuresOf(result: RunResult, drill: Drill, standard: Standard):
 
 function measuredBy(result: RunResult, drill: Drill): Measure[] {
   const isBrokenOff = result.drill?.brokenOff !== undefined;
-  const checks = result.checks.filter((check) => !isBrokenOff || isStanding(check, result));
+  const checks = result.checks.filter((check) => !isBrokenOff || !result.drill?.excused?.includes(check.name));
   const topics = TOPICS.filter(({ isOf }) => isOf?.(drill, result) ?? true);
   const ofRun = doubtOfRun(checks, [...topics, INVARIANTS], drill);
   const measureOf = (topic: Topic): Measure[] => {
@@ -116,11 +116,6 @@ function measuredBy(result: RunResult, drill: Drill): Measure[] {
   const unbroken = others.some((check) => hasFailed(check, INVARIANTS)) ? [] : measureOf(INVARIANTS);
   const all = [...withConsequences(measures, result), ...failed, ...unbroken];
   return isBrokenOff ? all.filter(({ isHarm }) => isHarm) : all;
-}
-
-/** Of a run that was broken off. An earlier release listed no excused checks, so only the run's verdict tells. */
-function isStanding({ name }: Check, { drill, verdict }: RunResult): boolean {
-  return drill?.excused ? !drill.excused.includes(name) : verdict === 'fail';
 }
 
 /** A node that stays out has other rows than the leader, and serves no reads. Nor does a cluster that stays down. */

@@ -24,9 +24,6 @@ describe('a failed check', () => {
   it.each([
     [{ verdict: 'fail', drill: { brokenOff: 'error', excused: [] } }, ['duplicated-writes']],
     [{ verdict: 'fail', drill: { brokenOff: 'error', excused: ['duplicated-writes'] } }, []],
-    // An earlier release listed no excused checks.
-    [{ verdict: 'fail', drill: { brokenOff: 'error' } }, ['duplicated-writes']],
-    [{ verdict: 'error', drill: { brokenOff: 'error' } }, []],
   ])('of a run that was broken off with %j proves %j', (more, harms) => {
     expect(listHarms(['duplicated-writes'], more)).toEqual(harms);
   });

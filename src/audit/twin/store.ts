@@ -24,6 +24,7 @@ import { writeScenario } from '../../run/output/write-scenario.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { upgradeStack } from '../../scenario/file/upgrade.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
+import { upgradeExcused } from '../../verdict/report/upgrade-drill.js';
 import { DRIFT_FILE, DRIFT_SCRIPT } from '../../run/rehearsal/script/drift-step.js';
 import { RUNBOOK_PATCH, RUNBOOK_SCRIPT } from '../../run/rehearsal/script/site.js';
 import { maskScenario } from '../../scenario/file/mask.js';
@@ -195,8 +196,9 @@ function formatHeader(): string {
 async function readRun(directory: string, limits: Limits): Promise<RunResult | undefined> {
   const file = (name: string): string => join(directory, name);
   const parsed = existsSync(file('run.json')) ? parseResult(readFileSync(file('run.json'), 'utf8')) : undefined;
-  const stored = parsed && 'result' in parsed ? parsed.result : undefined;
-  if (stored && (stored.drill?.excused || !limits.isDrill)) return stored;
+  const read = parsed && 'result' in parsed ? parsed.result : undefined;
+  const stored = read && upgradeExcused(read);
+  if (read && (read.drill?.excused || !limits.isDrill)) return stored;
   if (!existsSync(file('history.ndjson')) || !existsSync(file('scenario.yaml'))) return stored;
   // Loaded here, since `audit --static` has no run to judge.
   const { judge } = await import('../../verdict/judge/judge.js');

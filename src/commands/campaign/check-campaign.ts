@@ -31,7 +31,6 @@ import { locateBaseline, writableBaseline } from './save-baseline.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-options.js';
 import { resolveChoices } from '../request/choices.js';
 import { addShorterTimers, COMPARE_FILES, suggestShorterTimers } from './shorter-timers.js';
-import { addSetups } from './setup.js';
 import { parseScenario } from '../../scenario/file/load.js';
 import { refuseMasked } from '../../scenario/file/refuse-masked.js';
 import { applySources, keepOriginals, readOriginals } from './originals.js';
@@ -203,7 +202,7 @@ async function resume(
   runs: number | undefined,
   userStack: Choices['userStack'],
 ): Promise<PreparedParts> {
-  const campaign = takeUp(await addSetups(await readCampaignDirectory(directory), directory), runs, directory);
+  const campaign = takeUp(await readCampaignDirectory(directory), runs, directory);
   const file = join(directory, 'scenario.yaml');
   const originals = await readOriginals(campaign, directory);
   const loaded = await parseScenario(originals.scenario, file);

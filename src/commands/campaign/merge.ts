@@ -8,7 +8,6 @@ import { difference, differencesFrom } from './baseline.js';
 import { CampaignStore, readCampaignDirectory } from './store.js';
 import type { Attempt, Campaign, Cell, Round } from './campaign.js';
 import { listOtherAttempts } from './load-delay.js';
-import { addSetups } from './setup.js';
 
 /** A campaign of one machine, as its directory has it. */
 interface Part {
@@ -34,7 +33,7 @@ export async function mergeCampaigns(
   const parts = await Promise.all(
     directories.map(async (directory) => ({
       directory,
-      campaign: await addSetups(await readCampaignDirectory(directory), directory),
+      campaign: await readCampaignDirectory(directory),
     })),
   );
   const [first, ...others] = parts;

@@ -11,7 +11,7 @@ import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { asCounted } from './hosts.js';
 import { formatRoundsCsv } from './report/csv.js';
 import { campaignPage } from './report/page.js';
-import { upgradeCampaign } from './upgrade.js';
+import { upgradeCampaign, upgradeSetups } from './upgrade.js';
 import { listOtherAttempts } from './load-delay.js';
 import { campaignSchema, type Campaign, type CampaignResult, type Round } from './campaign.js';
 
@@ -116,6 +116,6 @@ function parseJson(text: string): unknown {
 }
 
 /** @throws UsageError as `readCampaign`. */
-export function readCampaignDirectory(directory: string): Promise<Campaign> {
-  return readCampaign(join(directory, RECORD));
+export async function readCampaignDirectory(directory: string): Promise<Campaign> {
+  return upgradeSetups(await readCampaign(join(directory, RECORD)), directory);
 }

@@ -4,7 +4,6 @@ import { z } from 'zod';
 import { UsageError } from '../../core/errors.js';
 import { analyse } from './analyse.js';
 import type { CampaignResult, CellComparison } from './campaign.js';
-import { addSetups } from './setup.js';
 import { readCampaignDirectory } from './store.js';
 import { upgradeCampaign } from './upgrade.js';
 
@@ -28,7 +27,7 @@ const endingSchema = z.object({
 
 /** The result of the campaign in a directory, with the comparison that it has stored. @throws as readCampaign */
 export async function readStoredResult(directory: string): Promise<CampaignResult> {
-  const campaign = await addSetups(await readCampaignDirectory(directory), directory);
+  const campaign = await readCampaignDirectory(directory);
   const file = join(directory, 'campaign.json');
   const parsed = endingSchema.safeParse(upgradeCampaign(JSON.parse(await readFile(file, 'utf8'))));
   if (!parsed.success) {

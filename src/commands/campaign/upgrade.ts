@@ -1,5 +1,11 @@
+import { join } from 'node:path';
 import { isMapping } from '../../cluster/topology/pass-through-settings.js';
+import { ChaosError } from '../../core/errors.js';
+import { loadScenarioFile } from '../../scenario/file/load.js';
 import { upgradeSteps } from '../../scenario/file/upgrade.js';
+import type { Campaign } from './campaign.js';
+import { planStored } from './plan.js';
+import { summarizeSetup } from './setup.js';
 
 /**
  * Gives a stored campaign or baseline today's shape, before its schema checks it. A measurement that its release did
@@ -19,4 +25,22 @@ function upgradeComparison(stored: unknown): unknown {
     return { measure: 'writeOutage', outageOutcome: outcome, lossOutcome: 'none', summary: sentence, ...cell };
   });
   return { ...stored, cells };
+}
+
+/** Gives the configurations of an earlier release's campaign their setups, if its scenario can still be planned. */
+export async function upgradeSetups(campaign: Campaign, directory: string): Promise<Campaign> {
+  if (campaign.cells.every(({ setup }) => setup)) return campaign;
+  const file = join(directory, 'scenario.yaml');
+  try {
+    const planned = await planStored(campaign, (await loadScenarioFile(file)).scenario, file);
+    const cells = campaign.cells.map((cell, index) => ({
+      ...cell,
+      setup: planned[index] && summarizeSetup(planned[index]),
+    }));
+    return { ...campaign, cells };
+  } catch (error) {
+    // Its report then says that the route is not known.
+    if (error instanceof ChaosError) return campaign;
+    throw error;
+  }
 }

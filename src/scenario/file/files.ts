@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { scenariosDirectory } from '../../core/paths.js';
 
-export const EXTENSION = '.yaml';
+const EXTENSION = '.yaml';
 
 /** These folders are part of their scenarios' names. The others only group the catalogue by subject. */
 const NAMED_FOLDERS = ['planted', 'track-record'];

@@ -45,3 +45,13 @@ function upgradeRecords(result: RunResult, { unended, lastsUntilHeal }: StoredDr
   const [longest] = listRecords(result, 'route').toSorted((a, b) => b.measuredMs - a.measuredMs);
   return result.outages.map((record) => (record === longest ? { ...record, end: 'endless' } : record));
 }
+
+/**
+ * For a drill that lists no excused checks and cannot be judged again. If it was broken off, only its verdict tells
+ * whether its checks stand.
+ */
+export function upgradeExcused(result: RunResult): RunResult {
+  const { drill, verdict, checks } = result;
+  if (drill?.brokenOff === undefined || drill.excused) return result;
+  return { ...result, drill: { ...drill, excused: verdict === 'fail' ? [] : checks.map(({ name }) => name) } };
+}

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { storedJson } from '../../dev/released/releases.js';
+import { upgradeExcused } from './upgrade-drill.js';
 import { upgradeResult, type StoredResult } from './upgrade-result.js';
 import { hasFailedOnBusyMachine, isExplainedByMachine } from '../checks/turning-doubts.js';
 
@@ -90,4 +91,12 @@ it("gives a drill's own checks and figures to the ordinary checks and records", 
   ]);
   expect(result.drill).toEqual({ excused: ['rejoin'] });
   expect(result.outages).toMatchObject([{ kind: 'route', end: 'endless' }]);
+});
+
+it.each([
+  ['fail', []],
+  ['error', ['rejoin']],
+])('a drill that was broken off as a %s, and lists no excused checks, excuses %j', (verdict, excused) => {
+  const result = { ...first, verdict, checks: [{ name: 'rejoin', verdict: 'fail' }], drill: { brokenOff: 'error' } };
+  expect(upgradeExcused(result).drill?.excused).toEqual(excused);
 });

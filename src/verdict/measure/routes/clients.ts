@@ -153,7 +153,7 @@ function buildWatch(
   const { facts, outage } = analysis;
   const faultMs = findFaultMs(analysis);
   const endMs = end?.t ?? facts.load.toMs;
-  // Older histories do not say when the cluster was healthy. Their drivers were stopped after RECONNECT_MS of success.
+  // A client that broke, or whose run was broken off, was never told that the cluster was healthy.
   const backMs = service ? Math.max(faultMs, outage.all.at(-1)?.toMs ?? 0) : Infinity;
   const healthyMs = end?.healthyMs ?? Math.min(backMs, endMs - RECONNECT_MS);
   const statementErrors = evidence.statementErrors.filter(({ t }) => t <= endMs);
