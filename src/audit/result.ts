@@ -66,6 +66,8 @@ export interface Measure {
   further?: { count: number; totalMs: number } | undefined;
   /** Of an `outage`: its length with the part of a check's interval that the run happened not to use. */
   worstMs?: number | undefined;
+  /** Of an `outage`: what writes would at worst have waited for without end. It takes the place of `worstMs`. */
+  endlessWait?: string;
   /** Of a `split-brain`: how many of its writes came by the applications' way. Absent where that is not known. */
   routed?: number | undefined;
   /** Of a time: the machine was busy meanwhile, which may have lengthened it. */

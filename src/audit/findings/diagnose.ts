@@ -87,10 +87,11 @@ export function statusOf(before: Measure, after: Measure, spreadMs: number): Fix
 
 /** Sorts the worst first: what misses an objective, by its kind, and then what has no end, or a later one. */
 export function byGravity(a: Measure, b: Measure): number {
-  const rank = ({ misses, kind, lastsUntilHeal, value, worstMs = value }: Measure): number[] => [
+  const rank = ({ misses, kind, lastsUntilHeal, endlessWait, value, worstMs = value }: Measure): number[] => [
     Number(misses === undefined),
     HARMS.indexOf(kind),
     Number(!lastsUntilHeal),
+    Number(endlessWait === undefined),
     lastsUntilHeal ? 0 : -worstMs,
   ];
   const other = rank(b);

@@ -183,6 +183,7 @@ function byMiss(a: Measure, b: Measure): number {
 function byLength(a: Measure, b: Measure): number {
   return (
     Number(b.lastsUntilHeal ?? false) - Number(a.lastsUntilHeal ?? false) ||
+    Number(b.endlessWait !== undefined) - Number(a.endlessWait !== undefined) ||
     (b.worstMs ?? b.value) - (a.worstMs ?? a.value)
   );
 }

@@ -11,7 +11,7 @@ import { describeClient } from '../../verdict/measure/routes/clients.js';
 import { describeErased } from '../../verdict/measure/writes/erased-writes.js';
 import { quoteLastErrors, staysDown } from '../../verdict/measure/routes/services.js';
 import { findDefinition } from '../../verdict/checks/index.js';
-import { findLoadWorstCase } from '../../verdict/explain/load-outages.js';
+import { findEndlessWait, findLoadWorstCase } from '../../verdict/explain/load-outages.js';
 import { listRecords } from '../../verdict/explain/outage-end.js';
 
 /** The numbers of a run in words, for each kind of harm. Whether one is a harm, only the run's checks say. */
@@ -97,6 +97,9 @@ export function outage(result: RunResult, isHarm: boolean): Reading {
   }
   if (unended !== 'for-good') {
     const text = outages > 1 ? `${reading.text}, in ${outages} outages` : reading.text;
+    const endlessWait = lastsUntilHeal ? undefined : findEndlessWait(result);
+    if (endlessWait)
+      return { ...reading, text: `${text} (at worst without end, waiting for ${endlessWait})`, endlessWait };
     if (!worstCase || lastsUntilHeal) return { ...reading, text };
     const atWorst = `${formatDuration(worstCase.outageMs)} with the worst timing of ${worstCase.of}`;
     return { ...reading, text: `${text} (${atWorst})`, worstMs: worstCase.outageMs };

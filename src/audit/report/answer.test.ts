@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../verdict/explain/run-result.js';
+import { scenario } from '../../verdict/judge/testing/cases.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { conclude } from '../findings/findings.js';
@@ -11,7 +12,7 @@ import { objectivesOf } from '../findings/objectives.js';
 import { drillOutcomes } from '../findings/outcomes.js';
 import { planAudit } from '../plan/plan.js';
 import type { AuditResult } from '../result.js';
-import { endingsOf, type Shown } from '../testing/runs.js';
+import { endingsOf, runOf, type Shown } from '../testing/runs.js';
 import { drop, OBJECTIVES, writeCluster } from '../../rules/testing/sample.js';
 import { auditStatically, terminalOf } from '../testing/static-audit.js';
 import { verdictOf } from '../findings/verdict.js';
@@ -75,6 +76,30 @@ describe('the headline', () => {
     );
     const [rto] = objectivesOf(await planAudit(input, OBJECTIVES, 'host-dies,silent-cut'), drills);
     expect(describeState({ state: 'met', worst: rto.worst })).toBe('20.0 s (31.7 s at worst) in host-dies');
+  });
+
+  it('gives no finite worst case where a wait would not have ended', async () => {
+    const endless = { downMs: 20_000, endlessWait: 'a rewind', checks: { 'write-outage': 'fail' } } as const;
+    const result = await audited({ 'host-dies': endless, 'silent-cut': { downMs: 21_000 } });
+    const text = terminalOf(result);
+    expect(result.headline).toMatch(/the death .* 20\.0 s, and at worst without end \(RTO 45 s\)/i);
+    expect(text).toMatch(/20\.0 s \(at worst\s+without\s+end/);
+    expect(toMarkdown(auditPage(result))).toContain('| 20.0 s (at worst without end) |');
+  });
+
+  it('shows the direct writes that were erased, and does not claim that every write was kept', async () => {
+    const writes = { ...runOf(scenario()).writes, erased: { count: 7, ofSecondPrimary: 7 } };
+    const erased = await audited({ 'patroni-frozen': { other: { writes } } });
+    const isKept = (result: AuditResult): boolean => {
+      const objectives = result.objectives.map((one) => ({ ...one, state: 'met' as const }));
+      return headlineOf({ ...result, objectives }).includes('no acknowledged write was lost');
+    };
+    const split = await audited({ 'patroni-frozen': { stale: 7, other: { writes } } });
+    expect(terminalOf(split, { verbose: true, width: 400 })).toContain(
+      '7 direct writes to a second primary were erased',
+    );
+    expect(toMarkdown(auditPage(erased))).toContain('7 direct writes to a second primary were erased');
+    expect([isKept(await audited({ 'patroni-frozen': {} })), isKept(erased)]).toEqual([true, false]);
   });
 
   it('does not say that no write was lost where a drill could not tell, and counts the drill that it quotes', async () => {

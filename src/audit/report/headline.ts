@@ -138,7 +138,8 @@ function describeHarm(harm: Observation, { objectives }: Judged): string {
     const objective = objectives.find((one) => one.name === name && one.limit !== null);
     return objective ? ` (${nameOfObjective(objective)})` : '';
   };
-  const atWorst = worstMs === undefined ? '' : `, or ${formatDuration(worstMs)} with the worst timing`;
+  const worstTiming = worstMs === undefined ? '' : `, or ${formatDuration(worstMs)} with the worst timing`;
+  const atWorst = harm.endlessWait === undefined ? worstTiming : ', and at worst without end';
   const length = lastsUntilHeal
     ? `for as long as it lasted${formatLimit('rto')}`
     : `for ${unended || isHealed ? 'at least ' : ''}${formatDuration(value)}${atWorst}${formatLimit('rto')}`;

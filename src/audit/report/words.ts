@@ -104,7 +104,8 @@ const COUNTED: Readonly<Partial<Record<Measure['kind'], string>>> = {
 };
 
 /** "160 ms (20.6 s at worst)". The worst case is what is compared with the RTO. */
-export function formatWithWorst({ short, worstMs }: Measure): string {
+export function formatWithWorst({ short, worstMs, endlessWait }: Measure): string {
+  if (endlessWait !== undefined) return `${short} (at worst without end)`;
   const worst = worstMs === undefined ? short : formatDuration(worstMs);
   return worst === short ? short : `${short} (${worst} at worst)`;
 }
@@ -313,10 +314,11 @@ export function openDrills(result: AuditResult): DrillOutcome[] {
 /** What a drill has measured: its harms and an outage's worst case, or else its handovers and its outage. What it forces is called so. */
 export function describeDrill({ state, reason, measures }: DrillOutcome): string {
   if (state !== 'harm' && state !== 'passed') return reason ?? '';
-  const isShown = ({ kind, isHarm, isForced, worstMs, doubt }: Measure): boolean =>
-    state === 'harm'
+  const isShown = ({ kind, isHarm, isForced, worstMs, doubt, erased }: Measure): boolean =>
+    erased !== undefined ||
+    (state === 'harm'
       ? isHarm || (worstMs !== undefined && !isForced && doubt === undefined)
-      : !isForced && (kind === 'no-lead' || kind === 'outage');
+      : !isForced && (kind === 'no-lead' || kind === 'outage'));
   const [shown = [], forced = []] = [measures.filter(isShown), measures.filter(({ isForced }) => isForced)].map(
     (some) => some.map((one) => qualify(one.text, one)),
   );

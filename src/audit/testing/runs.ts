@@ -59,6 +59,8 @@ export interface Shown {
   spoil?: (builder: HistoryBuilder) => HistoryBuilder;
   /** The worst case of the write outage, in place of what the judge has found. */
   worstMs?: number;
+  /** What the write outage would at worst have waited for without end. */
+  endlessWait?: string;
   /** Other verdicts of some checks, and other fields of the result. */
   checks?: Record<string, CheckVerdict>;
   other?: Partial<RunResult>;
@@ -219,6 +221,7 @@ export function runOf(scenario: Scenario, shown: Shown = {}, events = historyOf(
       worstMs: shown.worstMs,
       unused: [{ of: 'the leader key', ms: shown.worstMs - record.measuredMs }],
     });
+  if (record && shown.endlessWait !== undefined) record.endlessWait = shown.endlessWait;
   if (!shown.checks) return { ...result, ...shown.other };
   const given = Object.entries(shown.checks).map(([name, verdict]): Check => {
     return { name, verdict, expected: '', measured: '', evidence: [], reason: name };

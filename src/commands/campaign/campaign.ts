@@ -137,6 +137,8 @@ const attemptSchema = z.object({
   outageLimitMs: z.number().optional(),
   /** With a limit: its outage at the worst timing, if that is longer than the measured one. */
   worstOutageMs: z.number().optional(),
+  /** With a limit: what its writes would at worst have waited for without end. */
+  endlessWait: z.string().optional(),
   /** How many failovers it had. Absent in older campaigns. */
   failovers: z.int().optional(),
   /** As in run.json. */

@@ -16,7 +16,7 @@ import type { Check } from '../../verdict/checks/result.js';
 import { findClientEnd, findRouteEnd, findReadEnd } from '../../verdict/explain/outage-end.js';
 import { isExplainedByMachine } from '../../verdict/checks/turning-doubts.js';
 import { describeSuspensions } from '../../verdict/measure/harness/suspensions.js';
-import { findLoadWorstCase } from '../../verdict/explain/load-outages.js';
+import { findEndlessWait, findLoadWorstCase } from '../../verdict/explain/load-outages.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
@@ -114,7 +114,7 @@ export function roundOf(
   failure: ChaosError | null = null,
 ): Round {
   const { timings, leader } = result;
-  const worstCase = findLoadWorstCase(result);
+  const [worstCase, endlessWait] = [findLoadWorstCase(result), findEndlessWait(result)];
   const phases = Object.entries(timings.phases).map(([name, { measuredMs, predictedMinMs, predictedMaxMs }]) => [
     name,
     { measuredMs, predictedMinMs, predictedMaxMs },
@@ -135,6 +135,7 @@ export function roundOf(
       .flatMap(listRows),
     ...(result.limitsMs?.writeOutage !== undefined && { outageLimitMs: result.limitsMs.writeOutage }),
     ...(worstCase && { worstOutageMs: worstCase.outageMs }),
+    ...(endlessWait && { endlessWait }),
     failovers: result.failovers.length,
     ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),
     ...(timings.loweredWritesPerSecond !== undefined && { loweredWritesPerSecond: timings.loweredWritesPerSecond }),

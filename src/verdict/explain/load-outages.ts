@@ -10,6 +10,11 @@ export function findLoadWorstCase(result: Measured): WorstCase | undefined {
   return findWorstCase(listRecords(result, 'route')[0]);
 }
 
+/** What the load's writes would at worst have waited for without end; undefined if every wait ends. */
+export function findEndlessWait(result: Measured): string | undefined {
+  return listRecords(result, 'route').find(({ end, endlessWait }) => !end && endlessWait)?.endlessWait;
+}
+
 /** The single write outages of the load: the main one, and then the others that have a record, in order of time. */
 export function listWriteOutages(result: Measured & Pick<RunResult, 'timings'>): Interval[] {
   const { writeOutage: main } = result.timings;

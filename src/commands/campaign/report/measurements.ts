@@ -85,10 +85,13 @@ function measureOutage({ cell, main, distribution }: Entry, told: Told, hasFigur
     ...cell.rounds.map(({ worstOutageMs = 0, leftOut }) => (leftOut === null ? worstOutageMs : 0)),
   );
   const isWorseThanSeen = distribution && !distribution.lowerBounds && worstMs > distribution.maxMs;
+  const isEndless = cell.rounds.some(({ endlessWait }) => endlessWait !== undefined);
   const parts = [
     figures && !told.outage && describeSpread(figures),
     figures && supportsP95(figures) && `95th percentile ${formatStatistic(figures, 'p95Ms')}`,
-    isWorseThanSeen && duration(worstMs) !== duration(distribution.maxMs) && `at worst ${duration(worstMs)}`,
+    isEndless
+      ? 'at worst without end'
+      : isWorseThanSeen && duration(worstMs) !== duration(distribution.maxMs) && `at worst ${duration(worstMs)}`,
   ].filter(Boolean);
   if (found && (found.verdict !== 'pass' || parts.length === 0))
     parts.push(found.verdict === 'pass' ? verdicts.pass : verdicts.other);

@@ -5,7 +5,7 @@ import { describeClient, type ClientOutcome } from '../../measure/routes/clients
 import type { RunResult } from '../run-result.js';
 import { findClientEnd, findRouteEnd } from '../outage-end.js';
 import { isStillDown } from '../../measure/outage/record.js';
-import { findLoadWorstCase } from '../load-outages.js';
+import { findEndlessWait, findLoadWorstCase } from '../load-outages.js';
 
 /** An outage in words: as the sentence of a heading, and as the figure of a row. */
 export interface Told {
@@ -51,7 +51,7 @@ export function tellWrites(result: RunResult): ToldWrites | undefined {
           ? [`${UNTIL_HEAL}, and were down for ${length}`, `${length}, until the fault was healed`]
           : [`${isPause ? 'paused' : 'were down'} for ${length}`, length];
   const hasOthers = count > 1 && totalMs - longestMs >= SHORT_PAUSE_MS;
-  const worst = ofRoute.some(({ end, endlessWait }) => !end && endlessWait)
+  const worst = findEndlessWait(result)
     ? { text: 'at worst without end', isDeciding: true }
     : describeWorstCase(lengthMs, findLoadWorstCase(result)?.outageMs, limitMs);
   const busy = timings.isMachineBusy && count > 0 ? ' on a busy machine' : '';

@@ -5,7 +5,7 @@ import { CHECK_MARK, describeMeans, formatCount, formatOutage, formatReadOutage,
 import type { Row } from './run-index.js';
 import type { Check, CheckVerdict } from '../../checks/result.js';
 import { findReadEnd, findRouteEnd } from '../../explain/outage-end.js';
-import { findLoadWorstCase } from '../../explain/load-outages.js';
+import { findEndlessWait, findLoadWorstCase } from '../../explain/load-outages.js';
 
 /** The tag of the four faults that assert every promise: failover time, read-only behaviour, one primary and rewind. */
 const CORE_TAG = 'core';
@@ -105,6 +105,7 @@ function describeWriteOutage(result: RunResult): string {
   // The outage of new sessions would look like a figure within the limit.
   if (hasFailed('hung-sessions') && !hasFailed('write-outage')) return 'hung';
   if (totals && findRouteEnd(result)) return `≥ ${formatOutage(totals.longestMs)}`;
+  if (findEndlessWait(result)) return 'no end';
   return formatOutage(findLoadWorstCase(result)?.outageMs ?? totals?.longestMs ?? null);
 }
 
