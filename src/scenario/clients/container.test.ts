@@ -22,7 +22,7 @@ it.each([
     { origin, clock: clockFrom(origin), cleanup: new Cleanup() },
     { onRequest: vi.fn(), onProblem: (problem) => reports.push(problem), onRemoved: () => reports.push('removed') },
   );
-  await client.start(docker as never, { image: 'shop', runId: 'run', network: 'none', environment: {} } as never);
+  await client.start(docker as never, { image: 'shop', runId: 'run', network: 'none', environment: {} });
   output.end();
   await vi.waitFor(() => expect(reports).toEqual(expected));
 });
