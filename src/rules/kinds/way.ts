@@ -191,6 +191,7 @@ function joined({ harm: firstHarm, ...first }: Told, others: readonly Told[]): F
   return {
     ...first,
     text: sentences.join('; '),
+    otherCauses: all.flatMap(({ otherCauses = [] }) => otherCauses),
     symptoms: [...symptoms.values()],
     deadRoutes: mergeDeadRoutes(all),
     rulesOut: all.find(({ rulesOut }) => rulesOut)?.rulesOut,

@@ -803,3 +803,12 @@ describe('the real way', () => {
     expect(picture.assumptions.some((text) => text.includes('single point of failure'))).toBe(way === 'haproxy');
   });
 });
+
+it('blames the line of each host that has a mistake of its own', async () => {
+  const input = await readWay(WAYS.managers, [
+    ['vip2', 'db2', 'db2.example'],
+    ['vip3', 'db3', 'db3.example'],
+  ]);
+  const [{ otherCauses = [] }] = await wayWarnings(input);
+  expect(otherCauses.map((setting) => /vip\d/.exec(placeOf(input, setting) ?? '')?.[0])).toEqual(['vip2', 'vip3']);
+});
