@@ -58,6 +58,8 @@ const WITH_MOCKS = [
   'src/commands/request/dead-routes.test.ts',
   'src/run/state/restore-routes.test.ts',
   'src/run/steps/try-leader.test.ts',
+  'src/targets/lab/lab.test.ts',
+  'src/run/clients/start-service.test.ts',
 ];
 /** These files divide their scenarios among the shards, or look for what the others left. */
 const IN_EACH_SHARD = tests('catalogue', 'published-bugs', 'exclusive');
