@@ -71,7 +71,7 @@ const writeNode = (name: string, more = ''): string =>
 const writeCompose = (node: string, address = 'dcs'): string =>
   `services:
   dcs:
-    image: quay.io/coreos/etcd:v3.5.16
+    image: coreos/etcd:v3.5.16
     command: etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://${address}:2379
 ${['db1', 'db2', 'db3'].map((name) => `  ${name}: { ${node}, environment: { PATRONI_NAME: ${name}, PATRONI_RESTAPI_CONNECT_ADDRESS: '${name}:8008', PATRONI_POSTGRESQL_CONNECT_ADDRESS: '${name}:5432' } }\n`).join('')}`;
 const EVENTS = leaderKill().events();
