@@ -1,3 +1,4 @@
+import type { VrrpTimers } from '../cluster/components/keepalived/vrrp-timers.js';
 import type { Base } from './events.js';
 import type { ExtraRoute, RouteRecord } from './route.js';
 
@@ -33,6 +34,8 @@ export interface ProgramsInForce {
     vipManagerIntervalMs?: number;
     /** By the user's own files: the pause between two looks, and the time from a good one until it has the address. */
     admission?: { intervalMs: number; confirmMs: number };
+    /** The timers of the user's keepalived. Absent in older histories. */
+    vrrp?: VrrpTimers;
     /** Only in an estimate: how long the user's keepalived takes to follow a new leader, and to leave a failed holder. */
     keepalived?: { followMs: number; leaveMs: number };
     /** It is not known whether the user's vip-manager watches etcd, or polls it. */

@@ -19,13 +19,11 @@ const STEPS: Readonly<Record<string, Step>> = {
     [/(?<=ELECTION_TIMEOUT="?)\d+/, '1000'],
     [/(?<=HEARTBEAT_INTERVAL="?)\d+/, '100'],
   ),
-  'give keepalived on all hosts `advert_int 1`, checks with `interval 1`, `rise 2` and `fall 2`, and no `preempt_delay`; reload them together':
-    inFiles(
-      /keepalived\.conf/,
-      [/\b(advert_int|interval) \d+/g, '$1 1'],
-      [/\b(rise|fall) \d+/g, '$1 2'],
-      [/.*preempt_delay.*\n/g, ''],
-    ),
+  'give keepalived on all hosts `interval 1`, `rise 2` and `fall 2`, and reload them': inFiles(
+    /keepalived\.conf/,
+    [/\binterval \d+/g, 'interval 1'],
+    [/\b(rise|fall) \d+/g, '$1 2'],
+  ),
   'set `server_login_retry = 1` under [pgbouncer], and reload PgBouncer': inFiles(
     /pgbouncer\.ini/,
     [/^server_login_retry.*\n/m, ''],

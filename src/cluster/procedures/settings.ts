@@ -42,7 +42,7 @@ export const SETTING_PROCEDURES = {
     ],
   },
   watchdog: {
-    action: 'set up a watchdog (`watchdog.mode: required`)',
+    action: 'set up a watchdog (`mode: required` under watchdog)',
     needs:
       'Each host needs a watchdog device that Patroni may write to, also after a boot. Restart each Patroni while the cluster is paused, since a reload can leave the cluster without a leader.',
     costs:

@@ -12,6 +12,8 @@ import { findStandbyAhead } from '../../verdict/model/strict-mode.js';
 import { predict } from '../../verdict/model/predictions.js';
 import { mayConfirm } from '../../verdict/hazards/promises.js';
 import { predictAddressTimes } from '../programs/keepalived/timing.js';
+import { listRouters, tracksOf } from '../programs/keepalived/vrrp.js';
+import { findSlowestTimers } from '../../cluster/components/keepalived/vrrp-timers.js';
 import type { VirtualIpDeployment } from '../programs/vip/load.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Stack } from './input.js';
@@ -48,7 +50,8 @@ export function boundsOf(
   const { services } = resolved.topology;
   const [found, nodes] = [findDcs(services), membersAt(services)];
   const address = predictAddressTimes(keepalived, wayOf(stack));
-  const config = address ? { ...expected, vip: { ...expected.vip, keepalived: address } } : expected;
+  const vrrp = findSlowestTimers(listRouters(keepalived).map((one) => ({ ...one, tracks: tracksOf(one) })));
+  const config = address ? { ...expected, vip: { ...expected.vip, keepalived: address, vrrp } } : expected;
   const { patroni } = config;
   const synchronous = resolved.settings.synchronousNodeCount;
   const hasSpare = nodes.filter((node) => isConfirming(stack, node)).length - 1 > synchronous;

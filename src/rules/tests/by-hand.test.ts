@@ -362,8 +362,7 @@ const OF_FILES: Row<UserFiles>[] = [
     'slow-failover',
     { texts: replaceIn(WAYS.keepalived, [['k', 'interval 2', 'interval 30']]), objectives: { rtoMs: 40_000 } },
     {
-      'give keepalived on all hosts `advert_int 1`, checks with `interval 1`, `rise 2` and `fall 2`, and no `preempt_delay`; reload them together':
-        edit(['k', 'interval 30', 'interval 1\n  rise 2\n  fall 2']),
+      'give keepalived on all hosts `interval 1`, and reload them': edit(['k', 'interval 30', 'interval 1']),
     },
     true,
   ],

@@ -1,5 +1,5 @@
 import { parseInteger } from '../../cluster/components/patroni/values.js';
-import { readAdmission } from '../../cluster/topology/programs/admission.js';
+import { readAdmission, readVrrpTimers } from '../../cluster/topology/programs/admission.js';
 import { retry } from '../../core/wait.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';
 import type { EffectiveConfig } from '../../history/events.js';
@@ -75,7 +75,8 @@ export function programsInForce(
   const ask: Ask = (name) => (usesSetting(topology, name) ? settings[name] : undefined);
   const programs: ProgramsInForce = Object.fromEntries(others.map((one) => [one, valuesInForce(one, ask)]));
   if (programs.haproxy && proxyFile !== undefined) Object.assign(programs.haproxy, readCheckTiming(proxyFile));
-  if (programs.vip) Object.assign(programs.vip, readAdmission(own));
+  const vrrp = readVrrpTimers(own);
+  if (programs.vip) Object.assign(programs.vip, readAdmission(own), vrrp && { vrrp });
   return programs;
 }
 

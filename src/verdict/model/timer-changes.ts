@@ -1,6 +1,8 @@
 import type { ProgramSetting } from '../../cluster/components/bound.js';
 import type { DcsModel } from '../../cluster/components/dcs.js';
 import { predictMasterDownMs } from '../../cluster/components/keepalived/master-down.js';
+import type { VrrpTimers } from '../../cluster/components/keepalived/vrrp-timers.js';
+import { formatList } from '../../core/words.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
 import { getProcedure } from '../../cluster/procedures/registry.js';
 import { byHand, setDynamic, setProxy, type Edit } from '../../cluster/source/edit.js';
@@ -163,6 +165,15 @@ function changeChecks(name: 'admission' | 'drop', pauses: Pause[], lowersFall: b
   };
 }
 
+/** Where the history does not have the user's values, each one is set. */
+const UNKNOWN_VRRP: VrrpTimers = {
+  advertMs: Infinity,
+  intervalMs: Infinity,
+  rise: Infinity,
+  fall: Infinity,
+  preemptDelayMs: Infinity,
+};
+
 function moveSooner({ vip }: EffectiveConfig): TimerChange | undefined {
   if (!vip?.keepalived && vip?.advertIntMs === undefined) return undefined;
   const { followMs = 0, leaveMs = 0 } = vip.keepalived ?? {};
@@ -170,22 +181,30 @@ function moveSooner({ vip }: EffectiveConfig): TimerChange | undefined {
     keepalived: { followMs: Math.min(followMs, QUICK_MOVE_MS), leaveMs: Math.min(leaveMs, QUICK_MOVE_MS) },
     admission: { intervalMs: QUICK_MS, confirmMs: QUICK_MOVE_MS - QUICK_MS },
   };
+  const { advertMs, intervalMs, rise, fall, preemptDelayMs } = vip.vrrp ?? UNKNOWN_VRRP;
+  const changesAdverts = advertMs > QUICK_MS;
+  const values = [
+    changesAdverts && '`advert_int 1`',
+    intervalMs > QUICK_MS && '`interval 1`',
+    rise > 2 && '`rise 2`',
+    fall > 2 && '`fall 2`',
+    preemptDelayMs > 0 && 'no `preempt_delay`',
+  ].filter((text) => text !== false);
+  if (values.length === 0) return undefined;
+  const step = `give keepalived on all hosts ${formatList(values)}, and reload them${changesAdverts ? ' together' : ''}`;
   return {
     name: 'address',
-    edits: [
-      byHand(
-        'give keepalived on all hosts `advert_int 1`, checks with `interval 1`, `rise 2` and `fall 2`, and no `preempt_delay`; reload them together',
-      ),
-    ],
+    edits: [byHand(step)],
     setting: { program: 'keepalived', name: 'interval' },
     apply: (config) => ({ ...config, vip: { ...config.vip, ...quick } }),
     price: 4,
     costs: [
-      'A short stall of a host moves the virtual IP. While `advert_int` differs among the hosts, two of them have it.',
+      'A short stall of a host moves the virtual IP.',
+      ...(changesAdverts ? ['While `advert_int` differs among the hosts, two of them have it.'] : []),
     ],
     preconditions: [
       {
-        text: 'Its checks answer within a second, and you can reload all hosts within a few seconds.',
+        text: `Its checks answer within a second${changesAdverts ? ', and you can reload all hosts within a few seconds' : ''}.`,
         state: 'unverified',
       },
     ],

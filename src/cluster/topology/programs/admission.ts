@@ -1,6 +1,7 @@
 import type { ProgramsInForce } from '../../../history/effective-config.js';
 import { readKeepalived, type VrrpInstance } from '../../components/keepalived/config-file.js';
 import { predictMasterDownMs } from '../../components/keepalived/master-down.js';
+import { findSlowestTimers, type VrrpTimers } from '../../components/keepalived/vrrp-timers.js';
 import { isSince } from '../../components/patroni/versions.js';
 import { readVipManager } from '../../components/vip-manager/config-file.js';
 import type { Program } from './program.js';
@@ -18,6 +19,14 @@ export function readAdmission(programs: readonly Program[]): Admission {
     return program === 'keepalived' ? readKeepalived(file).instances.flatMap(readVrrpAdmission) : [];
   });
   return all.toSorted((a, b) => measureMs(b) - measureMs(a))[0] ?? {};
+}
+
+/** Undefined where no keepalived of the user holds an address. */
+export function readVrrpTimers(programs: readonly Program[]): VrrpTimers | undefined {
+  const instances = programs
+    .flatMap(({ program, file = '' }) => (program === 'keepalived' ? readKeepalived(file).instances : []))
+    .filter(({ addresses }) => addresses.length > 0);
+  return instances.length > 0 ? findSlowestTimers(instances) : undefined;
 }
 
 /** `fall` plays no part: it only takes the address away. */
