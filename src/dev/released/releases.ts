@@ -25,3 +25,9 @@ export function storedPath(release: string, file: string): string {
 export function storedJson(release: string, file: string): unknown {
   return JSON.parse(readFileSync(storedPath(release, file), 'utf8'));
 }
+
+/** A stored campaign or series, without `downAtEnd`: a round's `writeOutageMs` of null says the same. */
+export function readStoredCampaign(release: string, file: string): unknown {
+  const text = readFileSync(storedPath(release, file), 'utf8');
+  return JSON.parse(text, (key, value: unknown) => (key === 'downAtEnd' ? undefined : value));
+}

@@ -6,7 +6,7 @@ import { readAcceptances } from '../../rules/weigh/acceptances.js';
 import { addAnswers } from '../../deployment/input/answers.js';
 import { resumeSeries, writeSeries, type SeriesResult } from '../../commands/campaign/series.js';
 import { parseRequest } from '../../commands/request/request.js';
-import { storedJson, storedPath } from './releases.js';
+import { readStoredCampaign, storedJson, storedPath } from './releases.js';
 
 const RELEASE = '16183615';
 const SERIES = 'campaigns/20270102T053411Z-1';
@@ -20,7 +20,7 @@ it('a series of 16183615 opens with all its rounds, and gives the same CSV with 
 
   const now = await writeSeries(await resumeSeries(join(out, SERIES), { out, json: false }, parseRequest({})));
 
-  const { verdict, campaigns } = storedJson(RELEASE, `series/${SERIES}/campaigns.json`) as SeriesResult;
+  const { verdict, campaigns } = readStoredCampaign(RELEASE, `series/${SERIES}/campaigns.json`) as SeriesResult;
   const kept = campaigns.map(({ directory, counts, cells }) => ({
     directory,
     counts,

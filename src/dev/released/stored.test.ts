@@ -25,14 +25,8 @@ import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { Executor } from '../../run/jobs/job.js';
 import { loadStackFile } from '../../scenario/file/stack-file.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
-import { RELEASES, storedJson, storedPath } from './releases.js';
+import { readStoredCampaign, RELEASES, storedJson, storedPath } from './releases.js';
 import { findLoadWorstCase } from '../../verdict/explain/load-outages.js';
-
-/** Without `downAtEnd`, since a round's `writeOutageMs` of null says the same. */
-function readStoredCampaign(release: string, file: string) {
-  const text = readFileSync(storedPath(release, file), 'utf8');
-  return JSON.parse(text, (key, value: unknown) => (key === 'downAtEnd' ? undefined : value)) as CampaignResult;
-}
 
 function unpackRun(release: string, folder = '.') {
   const reports = mkdtempSync(join(tmpdir(), 'released-'));
@@ -82,13 +76,13 @@ describe.each(RELEASES)('what %s stored', (release) => {
   });
 
   it('a campaign opens with all its rounds, as they were', async () => {
-    const { cells, steps, load } = readStoredCampaign(release, 'campaign.json');
+    const { cells, steps, load } = readStoredCampaign(release, 'campaign.json') as CampaignResult;
     expect(await readCampaign(storedPath(release, 'campaign.json'))).toMatchObject({ cells, steps, load });
   });
 
   it('a baseline opens whole, and fits a campaign of its scenario', async () => {
     const baseline = await readCampaign(storedPath(release, 'baseline.json'));
-    expect(baseline).toMatchObject(readStoredCampaign(release, 'baseline.json'));
+    expect(baseline).toMatchObject(readStoredCampaign(release, 'baseline.json') as object);
     expect(differencesFrom(await readCampaign(storedPath('25b2268', 'campaign.json')), baseline)).toEqual([]);
   });
 });

@@ -28,9 +28,7 @@ describe('a leader that was killed', () => {
   it('names the phase and the setting that dominate', () => {
     expect(result.timings.dominant).toEqual({
       phase: 'detection',
-      sentence:
-        '19.5 s of the 21.1 s from the fault to the first write waited for the leader key to go: ttl 20 s. With ' +
-        'ttl 30 s expect about 10 s more.',
+      sentence: '19.5 s of the 21.1 s from the fault to the first write waited for the leader key to go: ttl 20 s.',
     });
   });
 });

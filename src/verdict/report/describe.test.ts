@@ -5,7 +5,14 @@ const at = { id: 1, t: 0, unc: 0, src: 'x' };
 
 describe('an event in words', () => {
   test("HAProxy's reason without its counters", () => {
-    const server = { ...at, kind: 'proxy-server', proxy: 'h1', backend: 'postgres_rw', server: 'n1' } as const;
+    const server = {
+      ...at,
+      kind: 'proxy-server',
+      proxy: 'h1',
+      backend: 'postgres_rw',
+      port: '5000',
+      server: 'n1',
+    } as const;
     const detail = 'DOWN reason: Layer4 timeout, check duration: 3002ms. 1 active and 0 backup servers left.';
     expect(describeEvent({ ...server, up: false, detail })).toBe('h1 5000: n1 DOWN (Layer4 timeout)');
     expect(describeEvent({ ...server, up: true, detail: 'UP L7OK/200' })).toBe('h1 5000: n1 UP (L7OK/200)');
