@@ -251,6 +251,7 @@ export const CASES = {
     change: replace('host all all 192', 'host shop app 192'),
     rules: ['hba-rewind'],
     says: 'pg_rewind',
+    rulesOut: 'rto',
   },
   'hba-lacks-timeline': { change: drop('repl 127'), rules: ['hba-timeline'] },
   'hba-needs-tls': {
@@ -374,6 +375,7 @@ export const CASES = {
     change: all(replace("hints: 'on'", "hints: 'off'"), replace('data-checksums', 'encoding: UTF8')),
     rules: ['no-rewind'],
     at: ['db1.yml', 'wal_log_hints'],
+    rulesOut: 'rto',
   },
   'rewind-with-checksums': { change: replace("hints: 'on'", "hints: 'off'"), rules: [] },
   'shutdown-nor-timeout': {
@@ -393,6 +395,7 @@ export const CASES = {
     change: replace('/run/postgresql', "'.'"),
     rules: ['socket-in-data-dir'],
     at: ['db1.yml', 'unix_socket'],
+    rulesOut: 'rto',
     says: 'pg_rewind',
   },
   'standby-cluster': {
