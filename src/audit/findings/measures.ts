@@ -102,7 +102,7 @@ function measuredBy(result: RunResult, drill: Drill): Measure[] {
   const ofRun = doubtOfRun(checks, [...topics, INVARIANTS], drill);
   const measureOf = (topic: Topic): Measure[] => {
     const failures = checks.filter((check) => hasFailed(check, topic));
-    const [isHarm, reason] = [failures.length > 0, tellingCheck('fail', failures)?.reason];
+    const [isHarm, reason] = [failures.length > 0, describeFailure(tellingCheck('fail', failures), result)];
     const doubt = isHarm ? undefined : (ofRun ?? doubtOf(topic, checks));
     const isForced = !isHarm && drill.forces?.includes(topic.kind);
     const readings = [topic.read(result, isHarm)].flat();
@@ -116,6 +116,12 @@ function measuredBy(result: RunResult, drill: Drill): Measure[] {
   const unbroken = others.some((check) => hasFailed(check, INVARIANTS)) ? [] : measureOf(INVARIANTS);
   const all = [...withConsequences(measures, result), ...failed, ...unbroken];
   return isBrokenOff ? all.filter(({ isHarm }) => isHarm) : all;
+}
+
+/** What a check found, with the state that the run shows of an outage which no timer explains. */
+function describeFailure(check: Check | undefined, { causes }: RunResult): string | undefined {
+  const cause = causes?.find((one) => one.check === check?.name && one.state);
+  return cause ? `${cause.finding} ${cause.explanation ?? ''}`.trim() : check?.reason;
 }
 
 /** A node that stays out has other rows than the leader, and serves no reads. Nor does a cluster that stays down. */

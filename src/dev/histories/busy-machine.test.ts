@@ -51,7 +51,7 @@ it('a refused switchover fails on a saturated machine', () => {
   expect(replayBusy('switchover-no-good-candidate', '< 15s')[0].verdict).toBe('fail');
 });
 
-it('an inconclusive run shows its finding, its broken link and a remedy, on the screen and on its pages', () => {
+it('an inconclusive run shows its finding, its state and a remedy, on the screen and on its pages', () => {
   const [result, events] = replayBusy('hba-differs-on-new-leader', '< 21s');
   expect(result.verdict).toBe('inconclusive');
   for (const render of [renderBriefSummary, renderMarkdown, renderHtml]) {

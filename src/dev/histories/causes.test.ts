@@ -7,7 +7,7 @@ import { scenarioNames } from '../../scenario/file/find.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
 import { DIAGNOSES } from '../../verdict/explain/cause/diagnose.js';
 import { HARM_REMEDIES } from '../../verdict/explain/cause/harm-remedies.js';
-import { LINK_REMEDIES } from '../../verdict/explain/cause/link-remedies.js';
+import { STATE_REMEDIES } from '../../verdict/explain/cause/state-remedies.js';
 import { NODE_REMEDIES } from '../../verdict/explain/cause/node-remedies.js';
 import { CHECKS } from '../../verdict/checks/index.js';
 import { hasFailedAlready } from '../../verdict/checks/failed-already.js';
@@ -37,32 +37,52 @@ function replay(file: string, { expect: asked, edit = asIdle }: Change = {}) {
 const mapEvents = (change: (event: HistoryEvent) => HistoryEvent) => (events: HistoryEvent[]) =>
   asIdle(events).map(change);
 
+/** The rows of the first cause's state, by what they are about. */
+const readState = ({ causes }: ReturnType<typeof replay>) =>
+  Object.fromEntries(causes?.[0]?.state?.rows.map(({ of, text }) => [of, text]) ?? []);
+const listTimers = ({ causes }: ReturnType<typeof replay>) =>
+  causes?.[0]?.timeSpent?.flatMap(({ timer }) => timer ?? []);
+
 const SHORT = { expect: { writeOutage: '< 1s' } };
 
 describe('a failed run', () => {
   it.for([
-    ['causes/two-of-three-hosts-off', {}, 'no-quorum', /2 of the 3 members of etcd were down/, /Bring members/],
-    ['hosts-etcd-quorum-loss', SHORT, 'no-quorum', /had no quorum/, /turn on `failsafe_mode`/],
-    ['leader-kill', SHORT, 'leader-silent', /before the key expires \(ttl 20 s\)/, /^No safe timers/],
-    ['leader-network-loss', SHORT, 'leader-cut-off', /demoted itself/, /^No safe timers/],
-    ['causes/no-candidate', {}, 'key-free', /had the tag nofailover/, /may become the leader/],
-    ['causes/postgres-stopped-by-hand', {}, 'not-running', /was stopped or starting/, /`primary_start_timeout`/],
-    ['switchover', SHORT, 'not-running', /PostgreSQL was stopped/, /shuts the old leader down/],
-    ['causes/restart-without-downtime', {}, 'not-running', /was restarted/, /^A restart .* does not switch over/],
-    [
-      'causes/hba-differs-on-new-leader',
-      {},
-      'connection-fails',
-      /pg_hba.conf rejects[^”]*”\.$/,
-      /^Let pg_hba[^.]*\. See/,
-    ],
-    ['causes/strict-loses-standby', {}, 'commits-hang', /completed no commit/, /`synchronous_mode_strict`/],
-    ['causes/check-port-blocked', {}, 'marked-down', /marked down \(DOWN L4TOUT\)/, /REST API it cannot reach/],
-  ] as const)('names the broken link of %s', ([file, change, kind, cause, remedy]) => {
+    ['causes/two-of-three-hosts-off', {}, 'etcd', /no quorum: 2 of 3/, /Bring members/],
+    ['hosts-etcd-quorum-loss', SHORT, 'etcd', /no quorum/, /turn on `failsafe_mode`/],
+    ['causes/no-candidate', {}, 'patroni2', /not allowed to promote/, /may become the leader/],
+    ['causes/postgres-stopped-by-hand', {}, 'patroni2', /^refuses connections/, /`primary_start_timeout`/],
+    ['causes/restart-without-downtime', {}, 'patroni2', /^refuses connections/, /^A restart .* does not switch over/],
+    ['causes/hba-differs-on-new-leader', {}, 'clients', /^379 of 380 .*pg_hba.conf rejects/, /^Let pg_hba[^.]*\. See/],
+    ['causes/strict-loses-standby', {}, 'patroni2', /completes no commit/, /`synchronous_mode_strict`/],
+    ['causes/check-port-blocked', {}, 'haproxy', /patroni2: DOWN L4TOUT/, /REST API it cannot reach/],
+    ['causes/watchdog-gone-after-reboot', {}, 'nodes', /Watchdog device is not usable/, /`watchdog.mode: required`/],
+  ] as const)('shows the state of %s, and a remedy for it', ([file, change, row, text, remedy]) => {
     const result = replay(file, change);
-    expect([result.verdict, result.brokenLinks?.[0]?.kind]).toEqual(['fail', kind]);
-    expect(result.cause).toMatch(cause);
+    expect(result.verdict).toBe('fail');
+    expect(readState(result)[row]).toMatch(text);
     expect(result.remedy).toMatch(remedy);
+  });
+
+  it.for(['leader-kill', 'leader-network-loss'])('names the timers of %s, and no state', (file) => {
+    const result = replay(file, { expect: { writeOutage: '< 10s' } });
+    expect(result.causes?.[0]).toMatchObject({ isOfTimers: true });
+    expect(result.causes?.[0]?.timeSpent?.[0]).toMatchObject({ timer: 'leader-key', settings: ['ttl 20 s'] });
+    expect(readState(result)).toEqual({});
+    expect(result.remedy).toMatch(/^No safe timers/);
+  });
+
+  it('names no ttl for a switchover, in which no key expired', () => {
+    const result = replay('switchover', SHORT);
+    expect(result.cause).not.toContain('ttl');
+    expect(result.remedy).toMatch(/shuts the old leader down/);
+  });
+
+  it("gives a timer the user's line from the run's own scenario", () => {
+    const { scenario, events } = readStoredRun('leader-kill');
+    const filesSay = { warnings: [], doubts: [], settingLines: { ttl: ['db1.yml:10'] } };
+    const asked = { ...scenario, filesSay, expect: { ...scenario.expect, writeOutage: '< 10s' } };
+    const { causes } = judge(scenarioSchema.parse(asked), asIdle(events));
+    expect(causes?.[0]?.timeSpent?.[0]?.at).toEqual(['db1.yml:10']);
   });
 
   it.for([
@@ -108,24 +128,19 @@ describe('a failed run', () => {
   });
 
   it.for([
-    [
-      'a long cut of a leader that should stay',
-      'leader-network-loss',
-      { expect: { leader: 'stays' } },
-      'leader-cut-off',
-    ],
-    ['a dead leader that should stay', 'leader-kill', { expect: { leader: 'stays' } }, 'leader-silent'],
-    ['a port that rejects connections', 'causes/postgres-port-rejected', {}, 'connection-fails'],
-    ['a PostgreSQL that hangs without a word', 'causes/frozen-postgres', {}, 'not-answering'],
-    [
-      'a restart that should not fail over',
-      'causes/postgres-stopped-by-hand',
-      { expect: { leader: 'stays', writeOutage: 'none' } },
-      'not-running',
-    ],
-  ] as const)('has a cause and no remedy for %s', ([, file, change, kind]) => {
-    const { verdict, brokenLinks, remedy } = replay(file, change);
-    expect([verdict, brokenLinks?.[0]?.kind, remedy]).toEqual(['fail', kind, undefined]);
+    ['a long cut of a leader that should stay', 'leader-network-loss', { expect: { leader: 'stays' } }, /^partition/],
+    ['a dead leader that should stay', 'leader-kill', { expect: { leader: 'stays' } }, /^kill/],
+    ['a port that rejects connections', 'causes/postgres-port-rejected', {}, /^partition/],
+    ['a PostgreSQL that hangs without a word', 'causes/frozen-postgres', {}, /postmaster .* is stopped/],
+  ] as const)('has a state, and neither a timer nor a remedy, for %s', ([, file, change, fault]) => {
+    const result = replay(file, change);
+    expect([result.verdict, listTimers(result), result.remedy]).toEqual(['fail', undefined, undefined]);
+    expect(readState(result)['in force']).toMatch(fault);
+  });
+
+  it('advises no failover for a restart that should not fail over', () => {
+    const change = { expect: { leader: 'stays', writeOutage: 'none' } } as const;
+    expect(replay('causes/postgres-stopped-by-hand', change)).not.toHaveProperty('remedy');
   });
 
   it('says nothing of ttl where the leader should have stayed', () => {
@@ -194,15 +209,16 @@ describe('a failed run', () => {
     expect(replay('causes/both-nodes-promote').writes.erased).toEqual({ count: 63, ofSecondPrimary: 0 });
   });
 
-  it('names the missed limit before the broken link', () => {
+  it('names the missed limit before the state at that moment', () => {
     const { kept, ...result } = replay('causes/check-port-blocked');
     const summary = renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
-    expect(summary).toMatch(/limit is\s3 s\.[^]*\nCause +When the limit passed, the broken link/);
+    expect(summary).toMatch(/limit is\s3 s\.[^]*\nAt 3\.00 s +leader key +patroni2/);
+    expect(summary).not.toMatch(/^Cause/m);
   });
 
-  it('blames no link that was not observed', () => {
+  it('says nothing of writes that were not observed', () => {
     const edit = (events: HistoryEvent[]) => asIdle(events).filter(({ kind }) => kind !== 'direct-write');
-    expect(replay('causes/check-port-blocked', { edit })).not.toHaveProperty('brokenLinks');
+    expect(readState(replay('causes/check-port-blocked', { edit }))).not.toHaveProperty('patroni2');
   });
 
   it('shows its whole remedy in the short summary and in Markdown', () => {
@@ -223,35 +239,35 @@ describe('an incident from a public report', () => {
     );
 
   it.for([
-    ['one-backend-killed', /went through crash recovery/, /terminated by signal 9/, /client's connection/],
-    ['missed-lock-update', /etcd was down, and patroni2 demoted itself/, /retry_timeout 3 s/, /did not serve/],
-    [
-      'slow-network-failsafe',
-      /could not renew it in etcd and demoted itself\. The fault `latency`/,
-      /POST \S+failsafe/,
-      /expires/,
-    ],
+    ['one-backend-killed', /from its crash recovery/, /terminated by signal 9/, /client's connection/],
+    ['missed-lock-update', /no quorum.*demoted self/, /retry_timeout 3 s/, /did not serve/],
+    ['slow-network-failsafe', /requests of patroni2 have failed.*latency on patroni2/, /POST \S+failsafe/, /expires/],
     [
       'slot-expires-in-maintenance',
       /refused the request, after it had logged “Member patroni2 exceeds maximum replication lag”.*patroni2 did not stream/,
       /is expired after 5 sec.*maximum_lag_on_failover 1.0 MB.*member_slots_ttl 5 s/,
       /keeps the leader key|use_slots/,
     ],
-    [
-      'huge-pages-missing',
-      /failed to start PostgreSQL/,
-      /could not map anonymous shared memory/,
-      /no Patroni answered/,
-    ],
+    ['huge-pages-missing', /refuses connections/, /could not map anonymous shared memory/, /no Patroni answered/],
     [
       'sync-standby-behind',
       /did not name patroni2 .* when the first of those writes/,
       /^(?!.*: \[hidden\] ).*privilege/,
       /took over\./,
     ],
-    ['switchover-frozen-replica', /was shutting down/, /patroni3 is not reachable/, /logical subscriber/],
-    ['etcd-rebuilt-lower-term', /got errors from etcd/, /Old known term/, /outlast this fault/],
-    ['failsafe-keeps-dead-standby', /less than 12.0 s\.$/, /continue to run as a leader/, /promotes no node/],
+    ['switchover-frozen-replica', /is shutting down/, /patroni3 is not reachable/, /logical subscriber/],
+    [
+      'etcd-rebuilt-lower-term',
+      /requests of patroni1, patroni2 and patroni3 have failed/,
+      /Old known term/,
+      /outlast this fault/,
+    ],
+    [
+      'failsafe-keeps-dead-standby',
+      /sync key: names patroni2.*completes no commit.*continue to run as a leader/,
+      /failsafe_mode on/,
+      /promotes no node/,
+    ],
     [
       'wal-receiver-satisfies-strict',
       /The sync key did not name patroni2/,
@@ -319,7 +335,7 @@ describe('an incident from a public report', () => {
   it('names the tag of the only synchronous standby under any load, and asks for no second node', () => {
     const { verdict, cause, remedy } = replay('causes/nofailover-sync-left', { edit: saturated });
     expect(verdict).toBe('fail');
-    expect(cause).toContain('the only synchronous standby, patroni3, had the tag nofailover');
+    expect(cause).toContain('sync key: names patroni3 (tag nofailover)');
     expect(remedy).toMatch(
       /^Remove the tag `nofailover` from the synchronous standby, .* promoted at once\. Bring the old leader back\. As a last resort, first .*even in synchronous mode\.$/,
     );
@@ -327,7 +343,7 @@ describe('an incident from a public report', () => {
 
   it('shows the error of a leader that crashes again and again, and its empty sync key', () => {
     const screen = onScreen(replay('causes/sync-leader-disk-full'));
-    expect(screen).toContain('The sync key named no standby for 59.4 s of the outage');
+    expect(screen).toContain('sync key names no standby');
     expect(screen).toContain('No space left on device');
     expect(screen).not.toContain('single-user');
   });
@@ -381,11 +397,28 @@ it.for([
   expect(result.remedy ?? '').toMatch(remedy);
 });
 
+it('missed reads show what their clients met', () => {
+  const [red] = RED_CASES['read-outage'];
+  const { causes } = judge(red.scenario ?? usualScenario(), red.history().events());
+  const { rows } = causes.find(({ check }) => check === 'read-outage').state;
+  expect(rows.find(({ of }) => of === 'clients').text).toMatch(/failed reads? got|reads? waits? for an answer/);
+});
+
+it('a hung session has a state and a remedy', () => {
+  const { scenario, events } = readStoredRun('hosts-leader-network-loss');
+  const asked = { ...scenario.expect, readOutage: '< 5s', writeOutage: 'any' };
+  const own = scenarioSchema.parse({ ...scenario, isBuiltIn: undefined, expect: asked });
+  const idle = events.filter(({ kind }) => kind !== 'machine');
+  const [cause] = judge(own, idle).causes;
+  expect(cause).toMatchObject({ check: 'hung-sessions', remedy: expect.stringContaining('tcp_user_timeout') });
+  expect(cause.state.rows).toContainEqual({ of: 'clients', text: '1 read waits for an answer' });
+});
+
 it('giving way to the winner ends an election, and is not why the key was free', () => {
   const { verdict, cause, details } = replay('causes/permissions-everywhere');
   expect(verdict).toBe('fail');
-  expect(cause).toMatch(/no node took the leader key, since patroni2 failed to start .*has invalid permissions/);
-  expect(`${cause} ${details}`).not.toContain('less WAL');
+  expect(cause).toMatch(/has invalid permissions.*leader key: none/);
+  expect(`${cause} ${details}`).not.toMatch(/less WAL|is ahead of/);
 });
 
 describe('commits that stall for 0.37 s', () => {
@@ -405,41 +438,51 @@ describe('commits that stall for 0.37 s', () => {
   });
 
   it("are not blamed on the client's connection, since direct writes stalled too", () => {
-    expect(replay(file).brokenLinks).toMatchObject([{ kind: 'commits-hang' }]);
+    expect(Object.values(readState(replay(file)))).toContain('answers queries, but completes no commit');
   });
 });
 
 describe('the cause of a miss', () => {
   it.for([
-    ['no-candidate-healed-early', '< 30s', /no node took the leader key.*“[^”]*I am not allowed to promote”/],
-    ['repository-dies-with-leader', '< 30s', /still in recovery\. The fault `archive-outage` was in force on patroni1/],
-    ['repository-wider-limit', '< 30s', /for about 28\.\d s: .*still in recovery\. The fault `archive-outage`/],
-    ['replay-hangs-remote-apply', '< 10s', /patroni2, which had stopped replaying WAL .*remote_apply.*`process`/],
-  ] as const)('is the link that was broken when the limit passed, in %s', ([name, writeOutage, cause]) => {
-    const { brokenLinks, causes } = replay(`causes/${name}`, { expect: { writeOutage } });
-    expect(brokenLinks).toMatchObject([{ isAtLimit: true }]);
-    expect(causes?.[0]?.observed).toMatch(cause);
-    expect(causes?.[0]?.observed).not.toContain('ttl');
+    ['no-candidate-healed-early', 30, 'patroni2', /I am not allowed to promote/],
+    ['repository-dies-with-leader', 30, 'in force', /archive-outage on patroni1/],
+    ['repository-wider-limit', 30, 'clients', /read-only transaction/],
+    ['replay-hangs-remote-apply', 10, 'sync key', /patroni2, which has stopped replaying WAL .*remote_apply/],
+  ] as const)('has the state when the limit passed, in %s', ([name, limitS, row, text]) => {
+    const result = replay(`causes/${name}`, { expect: { writeOutage: `< ${limitS}s` } });
+    expect(result.causes?.[0]?.state?.afterMs).toBe(limitS * 1000);
+    expect(result.causes?.[0]).not.toHaveProperty('isOfTimers');
+    expect(readState(result)[row]).toMatch(text);
   });
 
   it.for([
-    ['< 10s', ['leader-silent', 'in-recovery']],
-    ['< 45s', ['in-recovery']],
-  ] as const)('has the wait for the key only if the timers alone miss the limit: %s', ([writeOutage, kinds]) => {
-    const { brokenLinks } = replay('causes/repository-wider-limit', { expect: { writeOutage } });
-    expect(brokenLinks?.map(({ kind }) => kind)).toEqual(kinds);
+    ['< 10s', true],
+    ['< 45s', undefined],
+  ] as const)('is a timer only if the timers alone miss the limit: %s', ([writeOutage, isOfTimers]) => {
+    const result = replay('causes/repository-wider-limit', { expect: { writeOutage } });
+    expect(result.causes?.[0]?.isOfTimers).toBe(isOfTimers);
+    expect(Object.values(readState(result))).toContain('is in recovery');
   });
 
-  it('gives no length for a link that stayed broken until our heal, or until the end', () => {
-    expect(replay('causes/repository-dies-with-leader').cause).toContain('link was PostgreSQL: ');
-    expect(replay('causes/hba-rewritten').cause).toContain("link was the client's connection: ");
+  it('calls the time unexplained that no milestone explains', () => {
+    const { causes } = replay('causes/hba-rewritten');
+    expect(causes?.[0]?.timeSpent?.map(({ of, ms }) => [of, Math.round(ms / 1000)])).toEqual([
+      ['patroni1 from its shutdown until it ran again', 8],
+      ['unexplained', 26],
+    ]);
+  });
+
+  it('is never seen after the heal', () => {
+    const { causes, outages, kept } = replay('causes/no-candidate-healed-early', { expect: { writeOutage: '< 32s' } });
+    const healMs = kept.find((one) => one.kind === 'fault' && one.stage === 'healing')?.t;
+    expect(outages[0].fromMs + causes[0].state.afterMs).toBeLessThan(healMs);
   });
 
   it('concerns the change of the leader, and not an outage that met its limit', () => {
     const { causes } = replay('causes/base-conf-deleted');
     expect(causes).toMatchObject([{ check: 'leader' }]);
-    expect(causes?.[0]?.observed).toMatch(/patroni3 cannot start PostgreSQL, .*“configuration file recursion in/);
-    expect(causes?.[0]?.observed).not.toContain('for about');
+    expect(causes?.[0]?.finding).toMatch(/patroni3 .*“configuration file recursion in/);
+    expect(causes?.[0]).not.toHaveProperty('timeSpent');
   });
 
   it('is the refusal of an operation', () => {
@@ -522,9 +565,9 @@ it('a remedy promises no bound for commits that waited until the heal', () => {
   expect(replay('causes/replay-hangs-remote-apply').remedy).toMatch(/^So that commits wait for no standby alone/);
 });
 
-it('a run that passes has neither a link nor a remedy', () => {
-  const { verdict, brokenLinks, remedy } = replay('leader-kill', { edit: (events) => events });
-  expect([verdict, brokenLinks, remedy]).toEqual(['pass', undefined, undefined]);
+it('a run that passes has neither a cause nor a remedy', () => {
+  const { verdict, causes, remedy } = replay('leader-kill', { edit: (events) => events });
+  expect([verdict, causes, remedy]).toEqual(['pass', undefined, undefined]);
 });
 
 it('each remedy and diagnosis names what exists', async () => {
@@ -534,7 +577,7 @@ it('each remedy and diagnosis names what exists', async () => {
   );
   const rules = readFileSync(join(packageRoot(), 'docs/reference/rules.md'), 'utf8');
   const scenarios = await scenarioNames();
-  const wrong = [...HARM_REMEDIES, ...LINK_REMEDIES, ...NODE_REMEDIES].filter(
+  const wrong = [...HARM_REMEDIES, ...STATE_REMEDIES, ...NODE_REMEDIES].filter(
     ({ rule, hazard, scenario }) =>
       (rule !== undefined && !PROBLEMS.some(({ name }) => name === rule)) ||
       (rule !== undefined && !rules.includes(`<a id="${rule}">`)) ||

@@ -9,7 +9,6 @@ import { formatReadOutage } from '../../verdict/report/format.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
 import { tellRun } from '../../verdict/judge/testing/tell-run.js';
 import { readStoredRun } from './stored-run.js';
-import { analyse } from '../../verdict/checks/analyse.js';
 
 const HERE = new URL('.', import.meta.url);
 const RUNS = new Map(
@@ -19,14 +18,17 @@ const RUNS = new Map(
     .map((run) => [run.scenario.name, run]),
 );
 
-type Judged = RunResult & Pick<ReturnType<typeof analyse>, 'holdups'>;
 type Observer = (event: HistoryEvent) => boolean;
 
-function judged(name: string, without: Observer = () => false, asked: Partial<ScenarioInput['expect']> = {}): Judged {
+function judged(
+  name: string,
+  without: Observer = () => false,
+  asked: Partial<ScenarioInput['expect']> = {},
+): RunResult {
   const { scenario, events } = RUNS.get(name) ?? expect.fail();
   const changed = scenarioSchema.parse({ ...scenario, expect: { ...scenario.expect, ...asked } });
   const kept = events.filter((event) => !without(event));
-  return { ...judge(changed, kept), holdups: analyse(changed, kept).holdups };
+  return judge(changed, kept);
 }
 
 const isOfPatroni = (line: string): boolean => /\b(INFO|WARNING): \S|pg_rewind/.test(line);
@@ -45,8 +47,8 @@ const OBSERVERS = {
 } satisfies Record<string, Observer>;
 
 /** Each clause of the prose and each verdict, but for those that say unknown. Another observer may give other times. */
-function claimsOf(result: Judged): string[] {
-  const { headline, details = '', timings, checks, rejoin, act, leader, holdups } = result;
+function claimsOf(result: RunResult): string[] {
+  const { headline, details = '', timings, checks, rejoin, act, leader } = result;
   // The rest of a heading only picks from the checks, which are compared as data.
   const clauses = [tellWrites(result)?.sentence ?? headline, details, timings.dominant?.sentence ?? '', act ?? '']
     .flatMap((text) =>
@@ -54,8 +56,6 @@ function claimsOf(result: Judged): string[] {
         .replace(/\b\d[\d.]*( m?s\b)?/g, 'N')
         .replace(/ on a busy machine/g, '')
         .replace(/, then (patroni\d)/g, ', $1 took over')
-        // The prose groups the nodes by their holdups, so these are compared as data.
-        .replace(/Meanwhile .*?\. (?=[A-Z]|patroni|db\d)/, '')
         .split(/[.;](?: |$)/),
     )
     .filter((sentence) => !/unknown/.test(sentence))
@@ -63,7 +63,6 @@ function claimsOf(result: Judged): string[] {
   const isRepaired = rejoin.means === 'rewind' || rejoin.means === 'basebackup' || rejoin.hadDiverged;
   return [
     ...clauses.filter((clause) => !/had diverged$|pg_rewind or a base backup/.test(clause)),
-    ...holdups.map(({ node, kind }) => `${node} ${kind}`),
     isRepaired ? 'repaired' : '',
     rejoin.means === 'unknown' ? '' : `means ${rejoin.means}`,
     leader.after === null ? '' : `${leader.after} leads`,
@@ -135,9 +134,7 @@ it('a nostream node has rejoined once it replays new WAL from the archive', () =
 
 it('empty data directories everywhere are the cause, and all writes are lost', () => {
   const result = judged('all-data-directories-empty');
-  expect(tellRun(result)).toContain(
-    'every node waited with an empty data directory for a leader to bootstrap from, since the DCS still knows the',
-  );
+  expect(result.cause).toMatch(/patroni1, patroni2, patroni3: .*“waiting for leader to bootstrap”/);
   expect([result.verdict, result.causes?.[0]?.finding]).toEqual([
     'fail',
     '104 acknowledged writes are missing: every data directory is empty.',

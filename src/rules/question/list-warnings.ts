@@ -17,7 +17,7 @@ export function listFileWarnings(question: Question): FileWarning[] {
     const rulesOut = restsOn ? undefined : findRuledOut(warning, question);
     const symptoms = (warning.symptoms ?? [])
       .filter((symptom) => showsIn(failure, symptom))
-      .map(({ harm, check, bug, lastsUntilHeal, upToMs }) => ({ harm, check, bug, lastsUntilHeal, upToMs }));
+      .map(({ harm, check, bug, lastsUntilHeal }) => ({ harm, check, bug, lastsUntilHeal }));
     if (!rulesOut && symptoms.length === 0) return [];
     const withoutRuling = { ...warning, rulesOut: undefined };
     const isForecast = !restsOn && asked.includes('rto') && wouldFail(withoutRuling, 'rto', standard, [failure]);
@@ -35,7 +35,7 @@ export function listFileWarnings(question: Question): FileWarning[] {
         rulesOut,
         ...(isLikelyMiss && { isLikelyMiss }),
         ...(isForecast && !rulesOut && { isForecast, question: askAboutForecast(warning, question) }),
-        symptoms: symptoms.map((one) => ({ ...one, upToMs: Number.isFinite(one.upToMs) ? one.upToMs : undefined })),
+        symptoms,
         sign,
         logged: logged && { source: logged.source, flags: logged.flags },
         ...(isGuess && { isGuess }),

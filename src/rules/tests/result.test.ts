@@ -172,7 +172,7 @@ describe('a fix', () => {
     );
   });
 
-  it("of etcd's timers has the same lines as its cause", async () => {
+  it("of etcd's timers has their lines", async () => {
     const members = [1, 2, 3].map((n) => `m${n}=http://192.0.2.2${n}:2380`).join();
     const folder = write(all(replace(/ttl: \d+/g, 'ttl: 30'), replace(/retry_timeout: \d+/g, 'retry_timeout: 10')));
     for (const n of [1, 2, 3]) {
@@ -187,7 +187,9 @@ describe('a fix', () => {
       timeOutage({ config: { dcs: { electionMs: 6000 } } }).events(),
     );
     const lines = String.raw`\(etcd1.env:8, etcd2.env:8 and etcd3.env:8\)`;
-    expect(text).toMatch(new RegExp(`Cause The timers .*${lines}\\. Fix Lower etcd's election timeout.*${lines}`));
+    expect(text).toMatch(
+      new RegExp(`Cause .* waiting for the leader key.* Fix Lower etcd's election timeout.*${lines}`),
+    );
     expect(text).not.toMatch(/audit|can cost/);
   });
 

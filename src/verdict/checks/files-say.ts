@@ -4,7 +4,7 @@ import type { Analysis } from '../measure/analysis.js';
 import type { Finding } from './check.js';
 import { findDefinition, hasTag } from './index.js';
 import type { Doubt } from './result.js';
-import { findMistakeBehind } from './mistakes.js';
+import { findMistakeBehind, findSuspect } from './mistakes.js';
 
 /** Relates the failures of a run to what the rules have said about the user's files (`filesSay` of the scenario). */
 
@@ -29,11 +29,17 @@ export function listPossibleCauses(check: string, finding: Finding, analysis: An
   const isCause = (mayCause: readonly string[]): boolean =>
     mayCause.includes(harm) || (mayCause.includes(`${harm}-of-route`) && !finding.isMissedOnAnyRoute);
   return doubts.filter(
-    ({ mayCause, rule }) => isCause(mayCause) && (rule === undefined || rule === findMistake(check, analysis)?.rule),
+    ({ mayCause, rule }) =>
+      isCause(mayCause) && (rule === undefined || rule === findSuspect(check, harm, analysis)?.rule),
   );
 }
 
 /** Returns the mistake in the user's files that explains a failed check. */
 export function findMistake(check: string, analysis: Analysis): FileWarning | undefined {
   return findMistakeBehind(check, findHarm(check, analysis), analysis);
+}
+
+/** Returns the mistake that may be behind a failed check, although the run has not shown its effect. */
+export function findPossibleMistake(check: string, analysis: Analysis): FileWarning | undefined {
+  return findSuspect(check, findHarm(check, analysis), analysis);
 }

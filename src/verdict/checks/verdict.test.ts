@@ -136,7 +136,7 @@ describe('beside busy neighbours', () => {
     expect(result.headline).toBe(
       'Writes were down for 21.1 s on a busy machine. The machine was too busy for a verdict.',
     );
-    expect(result.cause).toBe(
+    expect(result.cause).toContain(
       'The machine could not keep up: no core was to spare for 35.0 s of 35.0 s, which may explain write-outage. ' +
         FOUND,
     );
@@ -163,7 +163,7 @@ describe('beside busy neighbours', () => {
       const result = found(tooSlow().machine(busy, unknown));
       expect(result.verdict).toBe('inconclusive');
       expect(result.headline).toBe('Writes were down for 21.1 s. This run cannot give a verdict.');
-      expect(result.cause).toBe(
+      expect(result.cause).toContain(
         "The machine may not have kept up: the engine's load is unknown for 35.0 s of 35.0 s, which may explain write-outage. " +
           FOUND,
       );

@@ -43,7 +43,9 @@ function addTimerFix(causes: readonly Cause[], failed: readonly Check[], analysi
   const fix = findEstimatedFix(others, analysis) ?? findTimerFix(outages, limit.value, analysis);
   if (fix) return addFix(others, first.check, fix, analysis);
   // The estimate also has timers that no record shows, such as that of a holder which keeps its virtual IP.
-  return analysis.scenario.filesSay?.warnings.some(({ isLikelyMiss }) => isLikelyMiss) ? [...causes] : others;
+  const likely = analysis.scenario.filesSay?.warnings.find(({ isLikelyMiss }) => isLikelyMiss);
+  if (likely?.fix && !causes.some(isOfTimers)) return addFix(causes, first.check, likely.fix, analysis);
+  return likely ? [...causes] : others;
 }
 
 /** Other routes and clients have the limit of the load only where the user has set it. */

@@ -3,7 +3,6 @@ import { routerModelOf } from '../../cluster/components/router-models.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { roleChanges } from '../../history/site.js';
 import { describeHeldShutdown, shutdownsOf, type HeldShutdown } from '../measure/failover/held-shutdown.js';
-import { describeHoldups, holdupsOfElection } from '../measure/failover/holdups.js';
 import { longestPhase } from '../measure/failover/phases.js';
 import { AWAITS_OLD_LEADER } from '../model/strict-mode.js';
 import type { FailureMode } from '../model/predictions.js';
@@ -14,7 +13,7 @@ import type { PhaseTiming, Timings } from '../measure/results.js';
 import type { PhaseName } from '../model/phases.js';
 
 /** A failover, and the facts of its run. */
-type Explained = Pick<Analysis, 'facts' | 'heals' | 'predictions' | 'phases' | 'milestones' | 'heldShutdowns'>;
+type Explained = Pick<Analysis, 'facts' | 'predictions' | 'phases' | 'milestones' | 'heldShutdowns'>;
 
 /** The phase that took most of the time from the fault to the first write, and the setting that governs it. */
 export function dominantPhase(analysis: Explained): Timings['dominant'] {
@@ -63,10 +62,8 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
         return `${waited}, which Patroni gives up after an orderly shutdown, whatever the ttl.${describeShutdown(analysis)}`;
       return `${waited}${describeKill(facts, milestones)}${describeKeyWait(facts.config?.patroni, predictions?.mode, atMostMs)}`;
     }
-    case 'election': {
-      const held = describeHoldups(holdupsOfElection(analysis, analysis), facts);
-      return withRule(`elapsed until ${describeTaking(analysis)}`, held || rule);
-    }
+    case 'election':
+      return withRule(`elapsed until ${describeTaking(analysis)}`, rule);
     case 'promotion':
       return withRule('elapsed until PostgreSQL had left recovery', rule);
     case 'routing':

@@ -2,6 +2,10 @@ import type { Analysis } from '../measure/analysis.js';
 import { addFixes } from './add-fixes.js';
 import { diagnose, type Diagnosis } from './cause/diagnose.js';
 import { formatRemedies, splitRemedies } from './cause/remedy.js';
+import type { Shown } from './cause/show-outage.js';
+import { describeTimeSpent, formatTimeSpent } from './cause/time-spent.js';
+import { durationOf, overlapMs } from '../../core/interval.js';
+import { formatDuration } from '../../core/units.js';
 import { sentence } from '../../core/words.js';
 import { hasTag } from '../checks/index.js';
 import type { BugOfRun } from './known-bugs.js';
@@ -15,15 +19,17 @@ import { findEndlessOutage } from '../measure/outage/endless.js';
 import { lacksRewindAtWorst } from '../measure/outage/standby-rewind.js';
 import type { Check } from '../checks/result.js';
 
-/** A missed expectation, with what the history proves about it. */
-export interface Cause {
+/** A missed expectation, with what the run saw of it. */
+export interface Cause extends Shown {
   check: string;
   /** What the check found. */
   finding: string;
-  /** Why; absent where nothing is proven. */
+  /** All the other parts as one text; absent where nothing was seen. */
   explanation?: string;
   remedy?: string;
-  /** The part of `explanation` that the history shows. */
+  /** The errors that a program has repeated. */
+  errors?: string[];
+  /** What else the history shows. */
   observed?: string;
   /** The part that the user's files show. */
   mistake?: Mistake | undefined;
@@ -33,7 +39,7 @@ export interface Cause {
   fixes?: FixAdvice[] | undefined;
 }
 
-export type Explanation = Pick<RunResult, 'brokenLinks' | 'causes'>;
+export type Explanation = Pick<RunResult, 'causes'>;
 
 /** Explains the most telling failure, and an outage that was too long for another reason. */
 export function explainCause(analysis: Analysis, checks: readonly Check[], bugs: readonly BugOfRun[]): Explanation {
@@ -48,27 +54,43 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
     const ofOutage = failed.filter((check) => check !== first.check && hasTag(check.name, 'write-outage'));
     all.push(...diagnoseCheck(tellingCheck('fail', ofOutage)));
   }
-  const causes = all.map(({ check, sentences, remedies, isComplete }): Cause => {
+  if (first.check.name !== 'read-outage' && hasOwnReadOutage(analysis))
+    all.push(...diagnoseCheck(failed.find(({ name }) => name === 'read-outage')));
+  const causes = all.map(({ check, shown, errors = [], sentences, remedies, isComplete }): Cause => {
     const ofHangs = check.name === 'never-answered' ? analysis.unanswered?.bug : undefined;
     const proven = bugs.filter(
       ({ id, isShown, mayExplain }) => isShown && (id === ofHangs || mayExplain.includes(check.name)),
     );
-    const explanation = [...sentences, ...proven.map(({ id }) => `That is the known bug ${id}.`)].join(' ');
+    const observed = [...sentences, ...proven.map(({ id }) => `That is the known bug ${id}.`)].join(' ');
+    const explanation = [...errors, ...describeShown(shown), observed].filter(Boolean).join(' ');
     // An audit has the fixes of its rules, and a known bug has its own remedy.
     const hasRemedy = remedies.length > 0 && !isLeftToAudit(check, analysis) && proven.length === 0;
     return {
       check: check.name,
       finding: sentence(check.reason ?? check.name, analysis.facts.patroniNodes),
-      ...(explanation !== '' && { explanation, observed: explanation }),
+      ...(explanation !== '' && { explanation }),
+      ...shown,
+      ...(errors.length > 0 && { errors }),
+      ...(observed !== '' && { observed }),
       ...((isComplete || ofHangs) && { isComplete: true as const }),
       ...(hasRemedy && { remedy: formatRemedies(remedies), fixes: splitRemedies(remedies) }),
     };
   });
-  const links = all.flatMap((one) => one.links);
-  return {
-    causes: addFixes(addMistakes(causes, failed, analysis), failed, analysis),
-    ...(links.length > 0 && { brokenLinks: links }),
-  };
+  return { causes: addFixes(addMistakes(causes, failed, analysis), failed, analysis) };
+}
+
+/** Whether reads were down mostly while writes worked. Otherwise one state tells of both. */
+function hasOwnReadOutage({ readOutage: { main }, outage }: Analysis): boolean {
+  return main !== null && 2 * outage.all.reduce((ms, one) => ms + overlapMs(one, main), 0) < durationOf(main);
+}
+
+function describeShown({ timeSpent, state }: Shown = {}): string[] {
+  const times = timeSpent?.map((one) => `${formatTimeSpent(one)} ${describeTimeSpent(one)}`);
+  const rows = state?.rows.map(({ of, text }) => `${of}: ${text}.`);
+  return [
+    ...(times ? [`Where the time went: ${times.join('; ')}.`] : []),
+    ...(state && rows ? [`At ${formatDuration(state.afterMs)}, ${rows.join(' ')}`] : []),
+  ];
 }
 
 /** No fix of a rule brings back a member of the user's own cluster that a drill has left out. */
@@ -82,7 +104,8 @@ function isLeftToAudit({ name }: Check, { scenario }: Analysis): boolean {
  * mistake that would fail the next run follows, so that one round of fixes is enough.
  */
 function addMistakes(causes: readonly Cause[], failed: readonly Check[], analysis: Analysis): Cause[] {
-  const named = new Set<FileWarning>();
+  const { warnings = [] } = analysis.scenario.filesSay ?? {};
+  const named = new Set(warnings.filter(({ rule }) => listMeasuredRules(causes).includes(rule)));
   const addMistake = (cause: Cause, mistake: FileWarning | undefined): Cause | undefined => {
     if (!mistake || named.has(mistake)) return undefined;
     named.add(mistake);
@@ -105,6 +128,11 @@ function addMistakes(causes: readonly Cause[], failed: readonly Check[], analysi
     (mistake) => addMistake({ check: 'configuration', finding: describeMistake(mistake) }, mistake) ?? [],
   );
   return [...first, ...ofOtherChecks, ...ofFiles];
+}
+
+/** The rules whose estimate adds nothing, since these causes have the timers that ran. */
+export function listMeasuredRules(causes: readonly Cause[]): string[] {
+  return causes.some(({ isOfTimers }) => isOfTimers) ? ['slow-failover'] : [];
 }
 
 /** The timers that predict a miss, if this run had no failover of its own by which to measure them. */

@@ -37,7 +37,6 @@ import { describeOwnProxy } from '../measure/routes/own-proxy.js';
 import { describeEarlyMisroutes } from '../measure/routes/proxy-start.js';
 import { describeHeldShutdown } from '../measure/failover/held-shutdown.js';
 import { describeHarmlessCut } from '../measure/failover/harmless-cut.js';
-import { describeHoldups } from '../measure/failover/holdups.js';
 import { describeLongerHold } from '../measure/events/longer-hold.js';
 import { describeCancelled } from '../measure/writes/cancelled-commits.js';
 import { longest } from '../../core/interval.js';
@@ -124,9 +123,6 @@ function describeResult(analysis: Analysis, verdict: Verdict, checks: readonly C
 function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): Detail[] {
   const { facts } = analysis;
   const held = longest(analysis.heldShutdowns);
-  // The reason of that check has them.
-  const holdups = findCheck(checks, 'leader')?.verdict === 'fail' ? '' : describeHoldups(analysis.holdups, facts);
-  const meanwhile = `Meanwhile ${holdups}.`;
   const stalled = analysis.hungPools.find(({ pool, stall }) => pool === 'writer' && stall);
   const { text: unanswered } = analysis.unanswered ?? {};
   // The reason of that check has it.
@@ -145,9 +141,6 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     ...listServiceNotes(analysis.clients),
     describeHarmlessCut(analysis.harmlessCut),
     stalled?.text,
-    // The cause of a missed `write-outage` has them.
-    holdups !== '' &&
-      (verdict === 'pass' || findCheck(checks, 'write-outage')?.verdict === 'fail' ? { usual: meanwhile } : meanwhile),
     held && describeHeldShutdown(held),
     describeSlowWork(analysis),
     describeAwaitedRewind(analysis),

@@ -4,11 +4,11 @@ import { sentence } from '../../core/words.js';
 import { canTurnPass, listRulings } from '../checks/kinds/configuration.js';
 import { findCheck } from '../checks/index.js';
 import { formatAuditCommand } from './audit-command.js';
-import type { Cause } from './explain-cause.js';
+import { listMeasuredRules, type Cause } from './explain-cause.js';
 import type { NotTested } from './not-tested.js';
 import { spansHeal } from '../measure/outage/endless.js';
 import type { RunResult } from './run-result.js';
-import { findMistake, listPossibleCauses } from '../checks/files-say.js';
+import { findPossibleMistake, listPossibleCauses } from '../checks/files-say.js';
 import type { Check } from '../checks/result.js';
 
 type OpenPoints = Pick<RunResult, 'questions' | 'laterQuestions' | 'notTested' | 'seen' | 'accepted'>;
@@ -30,12 +30,12 @@ export function listOpenPoints(
   );
   const rulings = listRulings(analysis);
   const unshown = warnings.filter((one) => one.question && !rulings.includes(one));
-  const named = causes.map(({ mistake }) => mistake?.rule);
+  const named = [...causes.map(({ mistake }) => mistake?.rule), ...listMeasuredRules(causes)];
   const asked = unshown.filter(({ rule }) => !named.includes(rule));
   // Once the doubt is settled, such a failure stands. Its fix now saves the user a run.
   const behind = checks
     .filter((check) => listPossibleCauses(check.name, { ...check, ...check.found }, analysis).length > 0)
-    .flatMap(({ name }) => findMistake(name, analysis) ?? [])
+    .flatMap(({ name }) => findPossibleMistake(name, analysis) ?? [])
     .filter(({ rule, fix }) => fix && !named.includes(rule) && !open.some((doubt) => doubt.rule === rule));
   const ofBehind = [...new Set(behind)].map(({ text, lines, fix }) => ({
     text: `Apart from that, is this true of your cluster? ${sentence(text)}`,

@@ -13,7 +13,6 @@ import type { RestartNote } from '../measure/cluster/restarts.js';
 import type { Adaptation } from '../../scenario/file/schema.js';
 import type { Holding } from '../measure/routes/two-holders.js';
 import type { NodeError } from '../measure/rejoin/node-errors.js';
-import type { BrokenLink } from './cause/broken-links.js';
 import type { Decisions } from './decisions/decisions.js';
 import type { Cause } from './explain-cause.js';
 import type { DrillSummary } from './drill-summary.js';
@@ -101,8 +100,6 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   unanswered?: Unanswered;
   /** Absent if no session of the load hung beyond a recovery. */
   hungSessions?: HungPool[];
-  /** Of a run that failed for an outage: the link that broke first, and then the one that cost most time. */
-  brokenLinks?: BrokenLink[];
   /** `cause` and `remedy` in parts: one for each missed expectation that has a cause of its own. */
   causes?: Cause[];
   /** What only the user can tell. While one is open, no run on these files passes. */

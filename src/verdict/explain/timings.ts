@@ -53,7 +53,6 @@ export function failoverResult(analysis: Analysis, failover: FailoverFacts): Fai
     phases,
     dominant: dominantPhase({
       facts: analysis.facts,
-      heals: analysis.heals,
       heldShutdowns: analysis.heldShutdowns,
       predictions,
       phases,

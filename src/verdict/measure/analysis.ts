@@ -27,7 +27,6 @@ import { findHungPools, type HungPool } from './outage/hung-sessions.js';
 import { unansweredOf, type Unanswered } from './outage/unanswered.js';
 import { cancelledCommitsOf } from './writes/cancelled-commits.js';
 import { heldShutdownsOf, type HeldShutdown } from './failover/held-shutdown.js';
-import { holdupsOf, type Holdup } from './failover/holdups.js';
 import { measureHarmlessCut } from './failover/harmless-cut.js';
 import type { CancelledCounts, HarmlessCut } from './results.js';
 import { findNodeErrors, type NodeError } from './rejoin/node-errors.js';
@@ -53,7 +52,6 @@ export interface Analysis extends Readonly<LimitsInForce> {
   /** All failovers of the run. With several, `leadership` … `phases` are about the main one. */
   readonly failovers: readonly FailoverFacts[];
   readonly heldShutdowns: readonly HeldShutdown[];
-  readonly holdups: readonly Holdup[];
   readonly harmlessCut: HarmlessCut | null;
   readonly nodeErrors: readonly NodeError[];
   readonly ledger: Ledger;
@@ -113,7 +111,6 @@ export function listMeasurements(facts: Facts, scenario: Scenario): Parts<Exclud
     },
     ledger: ({ leadership }) => ledgerOf(facts, leadership.after),
     heldShutdowns: heldShutdownsOf,
-    holdups: holdupsOf,
     harmlessCut: ({ injections }) => measureHarmlessCut(facts, injections),
     nodeErrors: findNodeErrors,
     cancelled: cancelledCommitsOf,

@@ -1,6 +1,5 @@
 import type { Analysis } from '../../measure/analysis.js';
 import { lastLeader } from '../../measure/failover/failovers.js';
-import { describeHoldups } from '../../measure/failover/holdups.js';
 import { sawLeaderKey } from '../../measure/failover/leader.js';
 import { waitedInVain } from '../../measure/events/waits.js';
 import { defineCheck, fail, inconclusive, pass, type Finding } from '../check.js';
@@ -95,9 +94,9 @@ function isConfirmedByRead({ scenario, ledger: { truth } }: Analysis): boolean {
 }
 
 function describeLeader(analysis: Analysis): string {
-  const { leadership, failovers, facts, holdups } = analysis;
+  const { leadership, failovers, facts } = analysis;
   const { before, after, change } = leadership;
-  const why = [waitedInVain(facts, 'failover'), ...[describeHoldups(holdups, facts)].filter(Boolean)].join(': ');
+  const why = waitedInVain(facts, 'failover');
   const unpromoted = describeUnpromoted(analysis);
   if (unpromoted !== null) return `${unpromoted}${why}.`;
   if (after === null) return `No node took over from ${lastLeader(failovers, before)}${why}.`;

@@ -2,7 +2,6 @@ import { Comparison, isUpperLimit } from '../../../core/comparison.js';
 import { formatDuration, formatClusterOutage } from '../../../core/units.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { AWAITS_OLD_LEADER } from '../../model/strict-mode.js';
-import { describeHoldups } from '../../measure/failover/holdups.js';
 import { boundedOutage } from '../../model/predictions.js';
 import { delayOfAbsence } from '../../measure/harness/delay.js';
 import { compareOutage, describeLateness, pickGravest } from '../compare.js';
@@ -90,7 +89,7 @@ function limitTo(ms: number): Comparison {
 
 function explainAbsence(analysis: Analysis): string {
   if (lacksStandby(analysis)) return NO_STANDBY;
-  return describeSilentProxy(analysis) ?? describeHoldups(analysis.holdups, analysis.facts);
+  return describeSilentProxy(analysis) ?? '';
 }
 
 function wasPromotedTooLate(analysis: Analysis): boolean {
@@ -187,8 +186,7 @@ function judgePredicted(analysis: Analysis, { between, text, evidence }: Measure
   const { predictions, facts, routeOutages } = analysis;
   if (!predictions) {
     const why = analysis.leadership.change ? 'no rule predicts the outage of this fault' : 'no failover was seen';
-    const held = describeHoldups(analysis.holdups, facts);
-    return inconclusive('', text, `${why}, so there are no bounds to compare it with${held && `: ${held}`}`, evidence);
+    return inconclusive('', text, `${why}, so there are no bounds to compare it with`, evidence);
   }
   const { maxMs } = predictions.outage;
   const minMs = findLowerBoundMs(analysis);

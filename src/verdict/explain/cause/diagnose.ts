@@ -1,29 +1,33 @@
-import type { Analysis } from '../../measure/analysis.js';
+import { isUpperLimit } from '../../../core/comparison.js';
+import { durationOf } from '../../../core/interval.js';
 import { formatList, sentence } from '../../../core/words.js';
 import { hasTag, type CheckName } from '../../checks/index.js';
 import { findLowerBoundMs, upperBound } from '../../checks/kinds/write-outage.js';
+import type { Check } from '../../checks/result.js';
+import type { Analysis } from '../../measure/analysis.js';
 import { heldTheKey, sawLeaderKey } from '../../measure/failover/leader.js';
+import { findOutageEnd } from '../../measure/outage/endless.js';
 import { findPartialOutage } from '../../measure/outage/hung-sessions.js';
 import { lacksStandby, NO_STANDBY } from '../../measure/outage/no-standby.js';
+import { recordWait, summarizeOutage, type OutageRecord } from '../../measure/outage/record.js';
+import { applyWorstCase } from '../../measure/outage/route-records.js';
 import { lacksRewindAtWorst } from '../../measure/outage/standby-rewind.js';
-import { durationOf } from '../../../core/interval.js';
 import { isQuotable, quoteErrors } from '../../measure/rejoin/quote-errors.js';
-import type { Check } from '../../checks/result.js';
-import { findBrokenLinks, type BrokenLink } from './broken-links.js';
-import { describeLinks } from './describe-link.js';
-import { explainSyncKey, explainWrongWinner, hasWrongWinner } from './election.js';
+import { isErrorOfRunningServer, isWithin } from './answers.js';
+import { explainWrongWinner, hasWrongWinner } from './election.js';
 import { HARM_REMEDIES } from './harm-remedies.js';
-import { describeFaults, describeStandbys, quoteHoldups } from './link-evidence.js';
-import { LINK_REMEDIES } from './link-remedies.js';
-import { isWithin, type BreakKind } from './links.js';
 import { chooseNodeRemedies, listAbsent } from './node-remedies.js';
 import { explainPromotion, isLostToStalePromotion } from './promotions.js';
-import { explainRefusal, findRefusal, findRefusedStep } from './refusals.js';
+import { explainRefusal, findRefusedStep } from './refusals.js';
 import type { Remedy } from './remedy.js';
+import { showOutage, type Shown } from './show-outage.js';
+import { isByRule, STATE_REMEDIES } from './state-remedies.js';
 
-/** Why a check failed, beyond what it has measured, and what to do about it. */
+/** What the run saw of a failed check, beyond what that has measured, and what to do about it. */
 export interface Diagnosis {
-  links: BrokenLink[];
+  shown?: Shown;
+  /** The errors that a program has repeated, as sentences. */
+  errors?: string[];
   sentences: string[];
   remedies: Remedy[];
   /** It covers the worst outage of writes. */
@@ -32,7 +36,7 @@ export interface Diagnosis {
   isComplete?: boolean;
 }
 
-const NO_DIAGNOSIS: Diagnosis = { links: [], sentences: [], remedies: [] };
+const NO_DIAGNOSIS: Diagnosis = { sentences: [], remedies: [] };
 
 const LACK_OF_REWIND: Diagnosis = {
   ...NO_DIAGNOSIS,
@@ -42,9 +46,6 @@ const LACK_OF_REWIND: Diagnosis = {
   isOfOutage: true,
   isComplete: true,
 };
-
-/** Their own clause already says why the load was refused. */
-const TELL_REFUSAL: readonly BreakKind[] = ['refuses', 'connection-fails', 'in-recovery'];
 
 /** `failed` has the names of all failed checks. */
 type Diagnose = (analysis: Analysis, check: Check, failed: readonly string[]) => Diagnosis;
@@ -59,6 +60,8 @@ export const DIAGNOSES: Readonly<Partial<Record<CheckName, Diagnose>>> = {
   rejoin: diagnoseAbsence,
   convergence: diagnoseAbsence,
   'hung-sessions': diagnoseHang,
+  'read-outage': diagnoseReads,
+  routes: diagnoseRoute,
 };
 
 /** What the history proves about one failed check. The nodes' own words are quoted apart from it (decisions/). */
@@ -78,51 +81,81 @@ function chooseDiagnosis(name: string): Diagnose | undefined {
 }
 
 function diagnoseOutage(analysis: Analysis, check: Check, failed: readonly string[]): Diagnosis {
-  const { facts, scenario, leadership, nodeErrors } = analysis;
-  const { worst, all, neverEnded } = analysis.outage;
+  const { facts, scenario, leadership, nodeErrors, routeOutages } = analysis;
   const wanted = scenario.expect.leader === 'fails-over' ? 'changes' : scenario.expect.leader;
   const isLengthMissed = failed.some((name) => hasTag(name, 'write-outage'));
   const hasMoved = check.name === 'timeline' || (check.name === 'leader' && wanted === 'stays');
   const { change } = leadership;
-  const outage = hasMoved && !isLengthMissed && change ? all.find((one) => isWithin(change, one)) : worst;
-  if (!outage) return NO_DIAGNOSIS;
+  const records = applyWorstCase(routeOutages[0].records, analysis);
+  const record = hasMoved && change ? records.find((one) => isWithin(change, one)) : pickRecord(records);
+  if (!record) return NO_DIAGNOSIS;
   if (hasTag(check.name, 'write-outage') && lacksRewindAtWorst(analysis)) return LACK_OF_REWIND;
-  const limitMs = isLengthMissed ? (upperBound(analysis) ?? 0) : Infinity;
-  const links = findBrokenLinks(analysis, outage, { limitMs, isStart: hasMoved });
-  const hasHoldups = check.name === 'leader' ? change === null : neverEnded;
-  const unmended = links.find(({ isUnmended }) => isUnmended);
-  const run = { analysis, outage, hasHoldups, patroni: facts.config?.patroni };
-  const inRun = links.map((link) => ({ ...link, ...run, isOutlasted: unmended !== undefined && unmended !== link }));
-  const quotes = inRun.flatMap(quoteHoldups);
-  const sentences = [...describeLinks(inRun, isLengthMissed), ...quotes, ...inRun.flatMap(describeStandbys)];
-  const refusal = findRefusal(facts, outage);
-  if (refusal !== undefined && !links.some(({ kind }) => TELL_REFUSAL.includes(kind)))
-    sentences.push(`The load was refused with “${refusal}”.`);
-  const unreplaced = links.find(({ kind }) => kind === 'key-free' || (kind === 'not-running' && wanted === 'changes'));
-  if (unreplaced && wanted !== 'stays') sentences.push(...explainSyncKey(analysis, unreplaced.leader, outage));
+  const limitMs = hasMoved ? 0 : isLengthMissed ? (upperBound(analysis) ?? findOpenLimitMs(analysis)) : Infinity;
+  // The timers of a failover that should not have begun explain nothing.
+  const own = hasMoved ? { ...record, timers: [] } : record;
+  const { shown, state } = showOutage({ record: own, limitMs, facts, use: 'write' }, analysis);
+  if (hasMoved || !isLengthMissed) delete shown.timeSpent;
   const isStandbyNeeded = lacksStandby(analysis);
   // What keeps a leader from starting has also made it give its key up.
   const errors = nodeErrors.filter(
     ({ node, failedTo, cannotStart }) =>
       failedTo === 'lead' ||
       isStandbyNeeded ||
-      (cannotStart && links.some((link) => link.kind === 'not-running' && link.leader === node)),
+      (cannotStart && node === state.leader && state.answer?.kind === 'not-running'),
   );
-  sentences.push(...quoteErrors(errors.filter(({ event }) => !check.evidence.includes(event))));
-  if (isStandbyNeeded && check.name !== 'write-outage') sentences.push(sentence(NO_STANDBY));
-  sentences.push(...describeFaults(inRun));
-
+  const awaitsStandby = !shown.state && state.answer?.kind === 'commits-hang' && facts.config?.patroni.synchronousMode;
+  const sentences = [
+    ...(awaitsStandby ? [`Commits on ${state.leader} waited for its synchronous standby.`] : []),
+    ...(isStandbyNeeded && check.name !== 'write-outage' ? [sentence(NO_STANDBY)] : []),
+  ];
   // A scenario may also demand an outage. One that was too short needs no remedy.
-  const isTooLong = isLengthMissed && durationOf(outage) >= findLowerBoundMs(analysis);
-  const useful = LINK_REMEDIES.filter(({ leader }) =>
-    leader && wanted !== 'any' ? leader.includes(wanted) : isTooLong,
+  const isTooLong = isLengthMissed && durationOf(record) >= findLowerBoundMs(analysis);
+  const remedies: Remedy[] = STATE_REMEDIES.filter(
+    ({ leader, when }) => (leader && wanted !== 'any' ? leader.includes(wanted) : isTooLong) && when(state),
   );
-  const remedies: Remedy[] = useful.filter(({ when }) => inRun.some(when));
   if (isStandbyNeeded) remedies.push(...chooseNodeRemedies(analysis));
-  const isRefused =
-    refusal !== undefined && links.some(({ kind }) => kind === 'refuses' || kind === 'connection-fails');
-  const isComplete = quotes.length > 0 || isRefused || errors.some(isQuotable);
-  return { links, sentences, remedies, isOfOutage: true, isComplete };
+  const isRefused = state.answer?.kind === 'writes' && isErrorOfRunningServer(state.mostFailed[0]?.code);
+  const isComplete = !shown.state || isRefused || errors.some(isQuotable) || (state.holder === null && isByRule(state));
+  const quotes = quoteErrors(
+    errors.filter(
+      ({ event }, index) => !check.evidence.includes(event) && errors.findIndex((one) => one.event === event) === index,
+    ),
+  );
+  return { shown, errors: quotes, sentences, remedies, isOfOutage: true, isComplete };
+}
+
+/** An outage without an end is graver than any other. The first of the others has the longest worst case. */
+function pickRecord(records: readonly OutageRecord[]): OutageRecord | undefined {
+  return records.find(({ end }) => end) ?? records[0];
+}
+
+/** Without a time limit, either no write may fail, or writes only have to come back. */
+function findOpenLimitMs({ scenario: { expect } }: Analysis): number {
+  return expect.writeOutage === 'none' || expect.failedWrites !== undefined ? 0 : Infinity;
+}
+
+function diagnoseRoute(analysis: Analysis): Diagnosis {
+  const all = analysis.routeOutages.slice(1).flatMap(({ facts, records }) => {
+    const record = pickRecord(applyWorstCase(records, analysis));
+    return record ? { facts, record, ms: record.end ? Number.MAX_VALUE : summarizeOutage(record).worstMs } : [];
+  });
+  const [worst] = all.sort((a, b) => b.ms - a.ms);
+  const limitMs = upperBound(analysis) ?? findOpenLimitMs(analysis);
+  if (!worst || (worst.ms <= limitMs && !worst.record.end)) return NO_DIAGNOSIS;
+  const { shown } = showOutage({ ...worst, limitMs, use: 'write' }, analysis);
+  return { ...NO_DIAGNOSIS, shown, isComplete: !shown.state };
+}
+
+function diagnoseReads(analysis: Analysis): Diagnosis {
+  const { facts, readOutage, scenario } = analysis;
+  const { main } = readOutage;
+  if (!main) return NO_DIAGNOSIS;
+  const limit = scenario.expect.readOutage;
+  const limitMs = isUpperLimit(limit) ? limit.value : Infinity;
+  const end = findOutageEnd({ parts: [main], first: main.first }, facts, analysis);
+  const record: OutageRecord = { ...recordWait('load', main, []), kind: 'reads', end };
+  const { state } = showOutage({ record, limitMs, facts, use: 'read' }, analysis).shown;
+  return { ...NO_DIAGNOSIS, shown: { ...(state && { state }) } };
 }
 
 /** A leader that keeps its key stays, whatever else is broken. That surprises more users than any failure. */
@@ -138,7 +171,7 @@ function diagnoseLeader(analysis: Analysis, check: Check, failed: readonly strin
   const hasKept = before !== null && sawLeaderKey(analysis) && heldTheKey(facts.leaderKeys, before, time);
   // Why a request for a switchover came to nothing, only Patroni's log tells.
   const wasAsked = facts.dcsKeys.some(({ key, t }) => key === 'failover' && t >= time.fromMs);
-  if (!hasKept || wasAsked || diagnosis.links.some(({ link }) => link === 'dcs' || link === 'leader-key'))
+  if (!hasKept || wasAsked || analysis.facts.logs.some((log) => log.tag === 'dcs-error' && isWithin(log, time)))
     return diagnosis;
   const rule = `No other node may take over while ${before} keeps the leader key.`;
   return { ...diagnosis, sentences: [...diagnosis.sentences, rule] };
@@ -150,19 +183,36 @@ function diagnoseRefusal(analysis: Analysis): Diagnosis {
   const absent = remedies.length > 0 ? [`At the end, ${formatList(listAbsent(analysis))} did not stream.`] : [];
   const refusal = explainRefusal(analysis);
   const isComplete = refusal.length > 0 && listAbsent(analysis).length === 0;
-  return { links: [], sentences: [...refusal, ...absent], remedies, isComplete };
+  return { sentences: [...refusal, ...absent], remedies, isComplete };
 }
 
 function diagnoseHang(analysis: Analysis): Diagnosis {
-  const isStranded = analysis.routeOutages.some((route) =>
-    findPartialOutage('writer', route, analysis)?.record.timers.some(({ name }) => name === 'retransmission'),
+  const all = analysis.routeOutages.flatMap((route) =>
+    (['writer', 'reader'] as const).flatMap((pool) => {
+      const partial = findPartialOutage(pool, route, analysis);
+      const { bound } = analysis.limits[pool === 'writer' ? 'writeOutage' : 'readOutage'] ?? {};
+      const limitMs = isUpperLimit(bound) ? bound.value : Infinity;
+      const use = pool === 'writer' ? ('write' as const) : ('read' as const);
+      const ms = partial ? summarizeOutage(partial.record).worstMs : 0;
+      return partial ? { ...partial, facts: route.facts, use, limitMs, ms, isMissed: ms > limitMs } : [];
+    }),
   );
-  if (!isStranded) return NO_DIAGNOSIS;
-  const cause =
-    "The virtual IP left the host of these sessions. Each goes on only with TCP's next retransmission after the address has arrived elsewhere, and TCP doubles its pause each time.";
+  const [worst] = all.sort((a, b) => Number(b.isMissed) - Number(a.isMissed) || b.ms - a.ms);
+  if (!worst) return NO_DIAGNOSIS;
+  const { record, isHang } = worst;
+  const isStranded = record.timers.some(({ name }) => name === 'retransmission');
+  // The settings of that timer are those of the failover before it.
+  const timers = isStranded ? record.timers.map((timer) => ({ ...timer, settings: [] })) : record.timers;
+  const { shown } = showOutage({ ...worst, record: { ...record, timers } }, analysis);
+  if (!shown.isOfTimers) delete shown.timeSpent;
+  const stranded =
+    'The virtual IP left the host of these sessions. Each goes on only with the next retransmission, and TCP doubles its pause each time.';
   const text = "Give your clients a timeout below your limit, such as libpq's `tcp_user_timeout` with keepalives.";
-  const remedies = [{ text, hazard: 'stranded-connections', when: () => true }];
-  return { links: [], sentences: [cause], remedies, isComplete: true };
+  const needsTimeout = isHang && !analysis.hungPools.some(({ isKeptByProxy }) => isKeptByProxy);
+  const remedies = needsTimeout
+    ? [{ text, ...(isStranded && { hazard: 'stranded-connections' }), when: () => true }]
+    : [];
+  return { shown, sentences: isStranded ? [stranded] : [], remedies, isComplete: isHang };
 }
 
 function diagnoseLoss(analysis: Analysis): Diagnosis {

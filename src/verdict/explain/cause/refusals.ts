@@ -1,12 +1,8 @@
-import { fingerprintError } from '../../../history/log-error.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { hasSteppedDown } from '../../measure/failover/begun-handover.js';
 import { formatList } from '../../../core/words.js';
 import { listNewLines, RARE } from '../../measure/logs/new-lines.js';
-import type { Facts } from '../../measure/events/facts.js';
-import { findMostFrequent } from '../../../core/grouped.js';
-import { durationOf, type Interval } from '../../../core/interval.js';
-import { isErrorOfRunningServer, isWithin } from './links.js';
+import type { Interval } from '../../../core/interval.js';
 
 /** From the start of a step to its answer. */
 interface RefusedStep extends Interval {
@@ -22,14 +18,6 @@ const REFUSAL = /\b(?:\w+ failed, details|Failed): .*/;
 /** Patroni's log is written by a thread of its own, and its clock is read with some error. */
 const LOGGED_LATE_MS = 200;
 const MOST_REASONS = 2;
-
-/** The error with which a server or a pooler answered the load for a good part of the outage. */
-export function findRefusal({ unacknowledged }: Facts, outage: Interval): string | undefined {
-  const refused = unacknowledged.filter((write) => isWithin(write, outage) && isErrorOfRunningServer(write.code));
-  const same = findMostFrequent(refused, ({ message = '' }) => fingerprintError(message));
-  const [first, last] = [same[0], same.at(-1)];
-  return first && last && last.t - first.t > durationOf(outage) / 4 ? first.message : undefined;
-}
 
 /** The first operation or command that Patroni refused, or else the first step that did not end as expected. */
 export function findRefusedStep({ injections, facts: { steps }, leadership }: Analysis): RefusedStep | undefined {

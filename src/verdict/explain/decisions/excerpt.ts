@@ -172,7 +172,7 @@ function isRoutine(facts: Facts, line: NewLine, misses: readonly Miss[]): boolea
   return (line.isUsual || answersObserver(facts, line)) && !givesReason && !isAboutSetting(line);
 }
 
-/** PostgreSQL logs each error with which it answers our own probes. The broken link says what those have met. */
+/** PostgreSQL logs each error with which it answers our own probes. The state of the outage says what those have met. */
 function answersObserver({ probes, directWrites }: Facts, { message }: NewLine): boolean {
   return [probes, directWrites].some((attempts) => attempts.some((attempt) => attempt.message === message));
 }

@@ -1,6 +1,6 @@
 import type { ProxyServer } from '../../../history/events.js';
 import type { Analysis } from '../../measure/analysis.js';
-import { HANG_MS, isWithin } from '../cause/links.js';
+import { HANG_MS, isWithin } from '../cause/answers.js';
 import { findRefusedStep } from '../cause/refusals.js';
 import { hasTag } from '../../checks/index.js';
 import { vainWaits } from '../../measure/events/waits.js';

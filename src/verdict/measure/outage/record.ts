@@ -128,7 +128,8 @@ export function findDelay({ parts, timers, workMs }: OutageRecord): Delay {
   return { during: waits.reduce<readonly Interval[]>(subtract, parts), workMs };
 }
 
-function subtract(times: readonly Interval[], other: Interval): Interval[] {
+/** What is left of these times without the other. */
+export function subtract(times: readonly Interval[], other: Interval): Interval[] {
   return times
     .flatMap(({ fromMs, toMs }) => [
       { fromMs, toMs: Math.min(toMs, other.fromMs) },

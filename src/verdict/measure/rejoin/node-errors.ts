@@ -1,11 +1,11 @@
-import { HOLDUP_LINES } from '../../../history/holdup-lines.js';
+import { HOLDUP_LINES, readHoldupLine } from '../../../history/holdup-lines.js';
 import { fingerprintError, type LogError } from '../../../history/log-error.js';
 import type { Analysis } from '../analysis.js';
 import { LACKS_PRIMARY, listNewLines, RARE } from '../logs/new-lines.js';
 import type { Facts } from '../events/facts.js';
 import { grouped } from '../../../core/grouped.js';
 import { hits } from '../events/injections.js';
-import type { Holdup } from '../failover/holdups.js';
+import { isPrimary } from '../failover/leader.js';
 import { findUnpromoted, missedPromotion } from '../failover/promotion.js';
 import type { Interval } from '../../../core/interval.js';
 import { isRewindPostponed } from './postponed-rewind.js';
@@ -37,19 +37,9 @@ const RETRY_MS = 5000;
 const SAME_BURST_MS = 50;
 /** Patroni's check for a rewind can fail on every standby, and harms only one that has diverged. */
 const OF_REWIND_CHECK = /^Exception when working with|^Can not fetch local timeline/;
-/** The holdups that an error can be behind. In the others, Patroni follows a rule of the election. */
-const BY_ERROR: readonly Holdup['kind'][] = [
-  'data-unusable',
-  'data-damaged',
-  'no-data-access',
-  'pre-promote',
-  'watchdog',
-  'start-failed',
-  'single-user',
-  'restarted',
-  'starting',
-  'silent',
-];
+/** The lines of a node that tries to lead and cannot. With any other, Patroni follows a rule of the election. */
+const OF_ATTEMPT =
+  /^(data-unusable|data-damaged|no-data-access|pre-promote|watchdog|start-failed|single-user|restarted|starting)$/;
 /** Where PostgreSQL or a command fails, Patroni's own error only says so. */
 const BY_RANK: readonly string[] = ['postgresql', 'command', 'patroni'];
 
@@ -62,17 +52,30 @@ export function findNodeErrors(analysis: Analysis): NodeError[] {
   return failures.flatMap((failure) => chooseError(facts, failure, routine) ?? []);
 }
 
-function findFailuresToLead({ facts, outage: { worst, neverEnded }, holdups, heals }: Analysis): Failure[] {
+function findFailuresToLead({ facts, outage: { worst, neverEnded }, heals }: Analysis): Failure[] {
   if (!worst) return [];
-  const unpromoted = facts.leaderKeys.filter((key) => key.t >= worst.fromMs && missedPromotion(facts, key));
-  const nodes = facts.patroniNodes.filter(
-    (node) =>
-      unpromoted.some(({ holder }) => holder === node) ||
-      holdups.some((holdup) => holdup.node === node && BY_ERROR.includes(holdup.kind)),
-  );
   // An error may stop with the heal, some time before writes return.
-  const toMs = neverEnded ? worst.toMs : (findLastHeal(heals, worst)?.atMs ?? worst.toMs);
-  return nodes.map((node) => ({ node, failedTo: 'lead', fromMs: worst.fromMs, toMs }));
+  const [fromMs, toMs] = [worst.fromMs, neverEnded ? worst.toMs : (findLastHeal(heals, worst)?.atMs ?? worst.toMs)];
+  const isDuring = ({ t }: { t: number }): boolean => t >= fromMs && t <= toMs;
+  const hasLed = (node: string): boolean => {
+    const probes = facts.probesByNode.get(node)?.filter(isDuring) ?? [];
+    return 4 * probes.filter(isPrimary).length > 3 * probes.length;
+  };
+  const hasTried = (node: string): boolean =>
+    facts.logs.some(
+      (log) => log.node === node && isDuring(log) && OF_ATTEMPT.test(readHoldupLine(log.line)?.kind ?? log.tag),
+    );
+  // A Patroni that ends at each start gets no further.
+  const isAway = (node: string): boolean =>
+    facts.members.findLast((one) => one.node === node && one.t <= toMs)?.reachable === false &&
+    facts.logErrors.some((one) => one.node === node && isDuring(one) && one.t > (fromMs + toMs) / 2);
+  const isLeaderless = !facts.patroniNodes.some(hasLed);
+  const unpromoted = facts.leaderKeys.filter((key) => key.t >= fromMs && missedPromotion(facts, key));
+  return facts.patroniNodes
+    .filter(
+      (node) => unpromoted.some(({ holder }) => holder === node) || (isLeaderless && (hasTried(node) || isAway(node))),
+    )
+    .map((node) => ({ node, failedTo: 'lead', fromMs, toMs }));
 }
 
 function findFailuresToStream({ facts, leadership, injections, rejoin }: Analysis): Failure[] {

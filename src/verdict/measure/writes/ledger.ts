@@ -2,7 +2,7 @@ import { NumberRanges, type NumberRange } from '../../../core/number-ranges.js';
 import type { FinalRead, Write } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
 import { filtered } from '../../../core/filtered.js';
-import { hasLostAllData } from '../failover/holdups.js';
+import { HOLDUP_LINES } from '../../../history/holdup-lines.js';
 import { wasAbandoned } from '../outage/outage.js';
 import type { WriteCounts } from '../results.js';
 import type { Present } from './row-difference.js';
@@ -112,4 +112,14 @@ function fatesOf(writes: readonly Write[], present: Present): Map<number, Return
 /** The last successful final read of a node. */
 export function finalReadOf(facts: Facts, node: string | null): FinalRead | null {
   return facts.finalReads.findLast((read) => read.node === node && read.ok) ?? null;
+}
+
+/** Whether every member said in the end that its data directory is empty, and none has answered a query since. */
+function hasLostAllData({ patroniNodes, logs, probesByNode, acks }: Facts): boolean {
+  const isEmpty = (node: string): boolean => {
+    const said = logs.findLast((log) => log.node === node && HOLDUP_LINES['empty-data'].test(log.line));
+    if (!said || said.t < (acks.at(-1)?.t ?? 0)) return false;
+    return !probesByNode.get(node)?.some(({ t, outcome }) => t > said.t && outcome === 'ok');
+  };
+  return patroniNodes.length > 0 && patroniNodes.every(isEmpty);
 }

@@ -4,6 +4,8 @@ import type { Cause } from '../../explain/explain-cause.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { isDoubt, tellingCheck } from '../../checks/verdict.js';
 import { decisionsExcerpt, describeSettingsOfCause } from '../decisions.js';
+import { describeTimeSpent, formatTimeSpent } from '../../explain/cause/time-spent.js';
+import { formatDuration } from '../../../core/units.js';
 import type { Row } from '../document/model.js';
 import { clip } from '../terminal/text.js';
 import { describeMistake, listFixRows } from './fixes.js';
@@ -39,21 +41,19 @@ export function listDoubtRows(result: RunResult): Row[] {
 }
 
 /** Each cause with its own fixes. */
-export function listCauseRows(result: RunResult, { hasAllFixes }: Room): Row[] {
+export function listCauseRows(result: RunResult, { hasAllFixes, hasWholeState }: Room): Row[] {
   const { causes, verdict, cause, testErrors } = result;
   if (!causes && cause !== null && result.headline.toLowerCase().includes(cause.toLowerCase().slice(0, -1))) return [];
   if (!causes)
     return verdict === 'inconclusive' && !result.interrupted && result.checks.length > 0 ? [] : [label('Cause', cause)];
   return causes
     .filter(({ check }) => !(testErrors && check === 'assertions'))
-    .flatMap((one, index) => {
-      const texts = explain(one, result);
-      const isOpen = texts.length === 0 && !one.fixes && index === 0 && hasLogs(result);
+    .flatMap((one) => {
       const fixes = listFixes(one, result);
       // Each client needs its own fix.
       const shown = hasAllFixes || one.check === 'clients' ? fixes : fixes.slice(0, 1);
       return [
-        label('Cause', ...texts, isOpen && 'No cause is proven. What the nodes logged may tell.'),
+        ...explain(one, result, hasWholeState),
         ...shown.flatMap((fix) => listFixRows(fix)),
         label('Fix', shown.length < fixes.length && 'The report has further steps.'),
       ];
@@ -80,18 +80,15 @@ export function listLogRows(result: RunResult, { excerptLines }: Room): Row[] {
   return [['Logs', onScreen([ofClients, !isExplained && excerpt])]];
 }
 
-function hasLogs({ decisions }: RunResult): boolean {
-  return decisions?.excerpt !== undefined;
-}
-
 /** Whether the failover went as it always does, and only missed a limit. */
 function hasUsualCourse({ check }: Cause, result: RunResult): boolean {
   if (check === 'configuration' || check === 'lost-writes') return true;
   return result.checks.find(({ name }) => name === check)?.excessMs !== undefined && findRouteEnd(result) !== 'endless';
 }
 
-function explain(cause: Cause, result: RunResult): string[] {
-  const { check, finding, observed, mistake } = cause;
+/** "Cause" is a timer that ran, an error that a program repeats, or a line of the files whose effect the run saw. */
+function explain(cause: Cause, result: RunResult, isWhole: boolean): Row[] {
+  const { check, finding, observed, mistake, errors = [], timeSpent, isOfTimers, state } = cause;
   const { checks, clients = [], writes } = result;
   const found = checks.find(({ name }) => name === check);
   // A row tells what any other check found. Those of outages have only figures.
@@ -101,12 +98,22 @@ function explain(cause: Cause, result: RunResult): string[] {
   // The finding has the cause of each driver.
   const services = check === 'clients' ? clients.filter(({ service }) => service) : [];
   const hasDrivers = check === 'clients' && services.length < clients.length;
-  const texts = [
-    check !== 'configuration' && !hasRow && (!isFigure || hasDrivers) && finding,
+  const told = check !== 'configuration' && !hasRow && (!isFigure || hasDrivers) && finding;
+  const isOfProgram = check === 'clients' || check === 'cluster-forms';
+  const times = timeSpent && { rows: timeSpent.map((one): Row => [formatTimeSpent(one), describeTimeSpent(one)]) };
+  const rows = state?.rows.filter(({ isMinor }) => isWhole || !isMinor).map(({ of, text }): Row => [of, text]);
+  const [, causes] = label(
+    'Cause',
+    isOfProgram && told,
     ...quotes,
+    ...(isWhole || !mistake ? errors : []),
     ...services.map(({ name, cause: own }) => own && `${name}: ${own.text}.`),
-    !(mistake && hasUsualCourse(cause, result)) && observed,
     mistake && describeMistake(mistake),
+  );
+  return [
+    ['Cause', [isOfTimers && times, causes]],
+    ['Time', !isOfTimers && (isWhole || !result.causes?.some((one) => one.mistake)) && times],
+    [`At ${formatDuration(state?.afterMs ?? 0)}`, rows && { rows }],
+    label('Seen', !isOfProgram && told, !(mistake && check === 'lost-writes') && observed),
   ];
-  return texts.flatMap((text) => text || []);
 }

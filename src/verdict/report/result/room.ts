@@ -5,20 +5,31 @@ import { MOST_EXCERPT_LINES } from '../decisions.js';
 export interface Room {
   excerptLines: number;
   hasAllFixes: boolean;
+  /** The state of an outage has its minor rows too. */
+  hasWholeState: boolean;
   notes: number;
   /** Also the measurements that no limit applies to. */
   hasAllRows: boolean;
 }
 
-export const FULL_ROOM: Room = { excerptLines: MOST_EXCERPT_LINES, hasAllFixes: true, notes: 4, hasAllRows: true };
+export const FULL_ROOM: Room = {
+  excerptLines: MOST_EXCERPT_LINES,
+  hasAllFixes: true,
+  hasWholeState: true,
+  notes: 4,
+  hasAllRows: true,
+};
 
 /** What a terminal's result should fit into: a pass, one with a cause, and each further cause. */
 const MOST_LINES = { pass: 14, first: 25, further: 10 };
 
-/** From the fullest to the shortest. Weaker quotes give way first, then the later fixes, then all quotes but the best. */
+const LEAN_ROOM: Room = { ...FULL_ROOM, hasWholeState: false };
+
+/** From the fullest to the shortest. Minor rows give way first, then weaker quotes, later fixes, and all quotes but the best. */
 const ROOMS: readonly Room[] = [
-  ...[MOST_EXCERPT_LINES, 6, 4].map((excerptLines) => ({ ...FULL_ROOM, excerptLines })),
-  ...[MOST_EXCERPT_LINES, 6, 4, 0].map((excerptLines) => ({ ...FULL_ROOM, excerptLines, hasAllFixes: false })),
+  FULL_ROOM,
+  ...[MOST_EXCERPT_LINES, 6, 4].map((excerptLines) => ({ ...LEAN_ROOM, excerptLines })),
+  ...[MOST_EXCERPT_LINES, 6, 4, 0].map((excerptLines) => ({ ...LEAN_ROOM, excerptLines, hasAllFixes: false })),
 ];
 
 /** In a pass, the later notes give way first. */
@@ -28,7 +39,7 @@ const ROOMS_OF_PASS: readonly Room[] = [
 ];
 
 /** For a result that is too long in any room. To drop the line that may decide would gain it nothing. */
-const OVERLONG_ROOM: Room = { ...FULL_ROOM, hasAllFixes: false };
+const OVERLONG_ROOM: Room = { ...LEAN_ROOM, hasAllFixes: false };
 
 /** Draws a result as fully as its lines allow. */
 export function fitResult({ causes = [], verdict }: RunResult, draw: (room: Room) => string): string {

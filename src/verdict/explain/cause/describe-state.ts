@@ -1,0 +1,216 @@
+import { recordedDcs } from '../../../cluster/components/dcs-models.js';
+import { grouped } from '../../../core/grouped.js';
+import { lsnBytes } from '../../../core/lsn.js';
+import { formatBytes, formatDuration, plural } from '../../../core/units.js';
+import { formatList } from '../../../core/words.js';
+import { readHoldupLine } from '../../../history/holdup-lines.js';
+import { describeStep } from '../../../history/step-stage.js';
+import { listChangedParameters } from '../../measure/cluster/changed-parameters.js';
+import { findBar, findSyncKey } from '../../measure/cluster/sync-key.js';
+import { listLogged } from '../../measure/logs/quotes.js';
+import { TIMEOUT } from '../../measure/outage/outage.js';
+import { findAnswer, HANG_MS, isErrorOfRunningServer, isWithin, type Answer } from './answers.js';
+import { findLastCycle, isSilent, type State } from './state.js';
+
+/** The state at one moment of an outage, as run.json has it. */
+export interface SeenState {
+  /** Since the outage began. */
+  afterMs: number;
+  /** `of` is the leader key, a node, a router, the clients … A minor row only follows from the others. */
+  rows: { of: string; text: string; isMinor?: true }[];
+}
+
+type Rows = [of: string, text: string | false | undefined, isMinor?: boolean][];
+
+const ANSWERS: Readonly<Record<Answer['kind'], string>> = {
+  writes: 'takes writes directly',
+  'commits-hang': 'answers queries, but completes no commit',
+  'in-recovery': 'is in recovery',
+  'shutting-down': 'is shutting down',
+  'not-running': 'refuses connections',
+  silent: 'does not answer',
+  error: 'answers',
+};
+
+/** A longer proof of a fault, or text of a step, is left to the report. */
+const LONGEST_PROOF = 60;
+/** The decisions about the primary role, beside those that keep a node from it (patroni/ha.py). */
+const DECISION = /^(demot|promot|PAUSE|DCS is not|continue to run|following)/i;
+const SILENT = "no answer from Patroni's API";
+
+export function describeState(state: State): SeenState {
+  const { holder, leader, atMs, outage, use, answer, mostFailed } = state;
+  // Without a node that takes writes, no router can serve a client.
+  const isDown = use === 'write' && answer !== undefined && answer.kind !== 'writes';
+  const rows: Rows = [
+    ...describeDcs(state),
+    ['leader key', holder === undefined ? 'not seen' : (holder ?? `none; ${leader} had it last`), holder === undefined],
+    ['sync key', use === 'write' && describeSyncKey(state), holder === undefined],
+    ...describeNodes(state),
+    ...describeRouters(state).map(([of, text]): Rows[number] => [of, text, isDown]),
+    ['clients', describeClients(state), isDown && !isErrorOfRunningServer(mostFailed[0]?.code)],
+    ['in force', describeFaults(state), true],
+  ];
+  return {
+    afterMs: Math.round(atMs - outage.fromMs),
+    rows: rows.flatMap(([of, text, isMinor]) => (text ? { of, text, ...(isMinor && { isMinor }) } : [])),
+  };
+}
+
+/** One row for all that show the same. Several names would make the first column too wide. */
+function joinNames(names: readonly string[], kind: string, text: string): Rows[number] {
+  return names.length > 1 ? [kind, text && `${names.join(', ')}: ${text}`] : [names[0] ?? '', text];
+}
+
+function describeDcs(state: State): Rows {
+  const { facts, dcsDown } = state;
+  const { model, members } = recordedDcs(facts.start?.nodes);
+  if (dcsDown.length > 0)
+    return [[model.title, `has no quorum: ${dcsDown.length} of ${plural(members, 'member')} down`]];
+  // A request to the DCS fails only after retry_timeout.
+  const time = { ...state.outage, toMs: state.atMs };
+  time.fromMs = Math.max(time.fromMs, findLastCycle(state).fromMs) - (facts.config?.patroni.retryTimeoutMs ?? 0);
+  const failing = facts.patroniNodes.filter((name) =>
+    facts.logs.some((log) => log.node === name && log.tag === 'dcs-error' && isWithin(log, time)),
+  );
+  return [[model.title, failing.length > 0 && `requests of ${formatList(failing)} have failed`]];
+}
+
+/** It matters where a commit waits for a standby, or only a standby may take over. */
+function describeSyncKey(state: State): string | undefined {
+  const { analysis, facts, atMs, answer, holder } = state;
+  const key = findSyncKey(facts, atMs);
+  if (!key?.leader || (holder && answer?.kind === 'writes')) return undefined;
+  const names = key.standbys.map((node) => {
+    if (findBar(analysis, node, atMs) === 'nofailover') return `${node} (tag nofailover)`;
+    return hasStoppedReplay(state, node) ? `${node}, which has stopped replaying WAL` : node;
+  });
+  const isKnown = answer?.kind === 'commits-hang' && !listChangedParameters(analysis).includes('synchronous_commit');
+  const level = isKnown && facts.config?.free?.['postgresql.synchronous_commit'];
+  return `names ${formatList(names) || 'no standby'}${level ? ` (synchronous_commit: ${level})` : ''}`;
+}
+
+function hasStoppedReplay({ facts, atMs }: State, node: string): boolean {
+  const probes = facts.probesByNode.get(node)?.filter(({ t }) => t > atMs - 2 * HANG_MS && t <= atMs) ?? [];
+  const position = probes[0]?.lsn;
+  return probes.length > 1 && probes.every(({ lsn, receivedLsn }) => lsn === position && (receivedLsn ?? lsn) !== lsn);
+}
+
+/** Writes need only the holder of the key. Without one, and for reads, every node matters. */
+function describeNodes(state: State): Rows {
+  const { facts, holder, use } = state;
+  const nodes = holder && use === 'write' ? [holder] : facts.patroniNodes;
+  return [...grouped(nodes, (node) => describeNode(state, node))].map(([text, same]) => joinNames(same, 'nodes', text));
+}
+
+function describeNode(state: State, node: string): string {
+  const { facts, holder, use, atMs, outage } = state;
+  const { kind, message } = findAnswer(facts, node, atMs, outage) ?? {};
+  const isStandby = kind === 'in-recovery' && node !== holder;
+  const answer = kind && `${ANSWERS[kind]}${message === undefined ? '' : ` “${message}”`}`;
+  if (isStandby && use === 'read') return `answers queries directly${describeLag(state, node)}`;
+  if (kind === 'writes' && node === holder) {
+    // Our own sessions outlast a postmaster that accepts no new one.
+    const { code, stage } = state.mostFailed[0] ?? {};
+    const silence = isSilent(state, node) ? `; ${SILENT}` : '';
+    return `${ANSWERS.writes}${code === TIMEOUT && stage === 'connect' ? ', on an open session' : ''}${silence}`;
+  }
+  const quotes = listDecisions(state, node).map((one) => `“${one}”`);
+  const ofPatroni = quotes.length > 0 ? `Patroni: ${quotes.join(', ')}` : isSilent(state, node) && SILENT;
+  return [!(isStandby && ofPatroni) && answer, ofPatroni].filter(Boolean).join('; ');
+}
+
+/** Patroni's last decision, after its reason if it has logged one. “no action” tells nothing. */
+function listDecisions(state: State, node: string): string[] {
+  const { facts } = state;
+  const cycle = findLastCycle(state);
+  const logged = listLogged(facts)
+    .filter((one) => one.node === node && one.program === 'patroni')
+    .filter(({ fromMs, toMs }) => fromMs <= cycle.toMs && toMs >= cycle.fromMs)
+    .map(({ message }) => message);
+  // Older histories have no decisions, but the lines that were tagged.
+  const tagged = facts.logs
+    .filter((log) => log.node === node && isWithin(log, cycle))
+    .flatMap(({ line }) => /\b(?:INFO|WARNING): (.*)/.exec(line)?.[1] ?? []);
+  const lines = facts.decisions.length > 0 ? logged : tagged;
+  const decided = lines.filter((line) => readHoldupLine(line) !== null || DECISION.test(line));
+  const [reason = '', last] = [decided.at(-2), decided.at(-1)];
+  if (last === undefined || lines.at(-1)?.startsWith('no action')) return [];
+  return last.startsWith('following') && reason !== '' && !reason.startsWith('following') ? [reason, last] : [last];
+}
+
+function describeLag({ facts, leader, atMs }: State, node: string): string {
+  const [ahead, own] = [leader, node].map((name) =>
+    lsnBytes(facts.probesByNode.get(name)?.findLast(({ t, outcome }) => t <= atMs && outcome === 'ok')?.lsn),
+  );
+  return ahead && own && ahead > own ? `, ${formatBytes(ahead - own)} behind ${leader}` : '';
+}
+
+/** A pooler and a list of hosts show nothing of their own. The clients' error tells of them. */
+function describeRouters(state: State): Rows {
+  const { facts, servers, routersDown, holder, use, atMs, outage } = state;
+  const describeSince = (t: number): string =>
+    t > outage.fromMs ? `, since ${formatDuration(t - outage.fromMs)}` : '';
+  const describeView = (own: State['servers']): string => {
+    const up = own.filter((one) => one.up).map(({ server, t }) => `${server} is UP${describeSince(t)}`);
+    const down = own.filter((one) => !one.up && (use === 'read' || one.server === holder));
+    const checks = [...grouped(down, ({ detail }) => detail)].map(
+      ([detail, same]) => `${same.map(({ server }) => server).join(', ')}: ${detail}`,
+    );
+    const { rwCheck, roCheck } = facts.config?.haproxy ?? {};
+    const check = use === 'write' ? rwCheck : roCheck;
+    const asked = check && down.some(({ detail }) => detail.includes('L7')) ? ` for ${check}` : '';
+    return [up.join('; ') || `no server is UP${asked}`, ...checks].join('; ');
+  };
+  const views = grouped([...grouped(servers, ({ proxy }) => proxy)], ([, own]) => describeView(own));
+  const moves = facts.vipMoves.filter(({ t }) => t <= atMs);
+  const addresses = [...grouped(moves, ({ address }) => address).values()].map((own) => {
+    const last = [...grouped(own, ({ node }) => node).values()].flatMap((ofNode) => ofNode.at(-1) ?? []);
+    const arrival = own.findLast((move) => move.held && last.includes(move));
+    return arrival ? `last taken by ${arrival.node}${describeSince(arrival.t)}` : 'on no host';
+  });
+  return [
+    joinNames(routersDown, 'routers', routersDown.length > 0 ? 'down' : ''),
+    ...[...views].map(([text, same]) =>
+      joinNames(
+        same.map(([proxy]) => proxy),
+        'proxies',
+        text,
+      ),
+    ),
+    ['virtual IP', [...new Set(addresses)].join('; ')],
+  ];
+}
+
+function describeClients({ facts, use, failed, mostFailed, atMs }: State): string | undefined {
+  const requests = use === 'write' ? facts.writes : facts.reads;
+  const waiting = requests.filter(
+    ({ startMs, t, stage }) => stage === 'execute' && startMs < atMs - HANG_MS && t > atMs,
+  );
+  const hang =
+    waiting.length > 0 ? `${plural(waiting.length, `${use} waits`, `${use}s wait`)} for an answer` : undefined;
+  const { code, message, stage } = mostFailed.at(-1) ?? {};
+  if (code === undefined || mostFailed.length < waiting.length) return hang;
+  const error =
+    code === TIMEOUT ? `no answer${stage === 'connect' ? ' while connecting' : ''}` : `“${message ?? code}”`;
+  return `${mostFailed.length} of ${plural(failed.length, `failed ${use}`)} got ${error}`;
+}
+
+function describeFaults({ faults, facts: { steps }, atMs }: State): string {
+  const ofFaults = [...grouped(faults, ({ fault, operation }) => operation ?? fault)].map(([name, same]) => {
+    const nodes = formatList([...new Set(same.map(({ node }) => node))].sort());
+    // The name of such a fault does not say what it did.
+    const proof = same.length === 1 && name === 'process' ? (same[0]?.effective?.proof ?? '') : '';
+    return `${name} on ${nodes}${proof !== '' && proof.length <= LONGEST_PROOF ? `: ${proof}` : ''}`;
+  });
+  const ofSteps = steps
+    .filter(({ stage, isHealable, t }) => stage === 'began' && isHealable && t <= atMs)
+    .filter(({ action }) => !steps.some((one) => one.action === action && (one.sinceMs ?? Infinity) <= atMs));
+  const clauses = [...grouped(ofSteps, ({ name, label }) => `${name} ${label}`).values()].flatMap(([step, ...same]) => {
+    if (!step) return [];
+    const label = step.label.length > LONGEST_PROOF ? `${step.label.slice(0, LONGEST_PROOF)}…` : step.label;
+    const nodes = formatList([step, ...same].flatMap(({ node }) => node ?? []));
+    return describeStep({ name: step.name, label, ...(nodes !== '' && { node: nodes }) });
+  });
+  return [...ofFaults, ...clauses].join('; ');
+}

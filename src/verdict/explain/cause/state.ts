@@ -1,0 +1,103 @@
+import { isDcs, watchesDcs } from '../../../cluster/components/dcs-models.js';
+import { majorityOf } from '../../../cluster/components/dcs.js';
+import { siteOf } from '../../../cluster/components/sites.js';
+import { findMostFrequent, grouped } from '../../../core/grouped.js';
+import type { Interval } from '../../../core/interval.js';
+import type { ProxyServer, Read, Write } from '../../../history/events.js';
+import { fingerprintError } from '../../../history/log-error.js';
+import { isProxyOf, routeOf } from '../../../history/route.js';
+import type { Analysis } from '../../measure/analysis.js';
+import type { Facts } from '../../measure/events/facts.js';
+import { isHealable, type Injection } from '../../measure/events/injections.js';
+import { mayStopService } from '../../measure/events/observation.js';
+import { holderAt } from '../../measure/failover/leader.js';
+import { routesAt } from '../../measure/failover/milestones.js';
+import { wasAbandoned } from '../../measure/outage/outage.js';
+import { findAnswer, isWithin, type Answer } from './answers.js';
+
+/** The moment of an outage that a result shows. */
+export interface Moment {
+  analysis: Analysis;
+  /** Those of the route that was down. */
+  facts: Facts;
+  use: 'write' | 'read';
+  outage: Interval;
+  /** The part of the outage that the moment stands for. It ends before the heal. */
+  time: Interval;
+  atMs: number;
+}
+
+/** What each observer saw at that moment. Nothing in it is inferred. */
+export interface State extends Moment {
+  /** Null: no node had the leader key. Undefined: the key was not seen. */
+  holder: string | null | undefined;
+  /** The holder, or else the last one. */
+  leader: string;
+  answer: Answer | undefined;
+  /** The members of the leader's DCS, if so many were down that it had no quorum. */
+  dcsDown: string[];
+  /** The programs of the route that were down. */
+  routersDown: string[];
+  /** The last change of each server, as the proxies in use showed it. */
+  servers: ProxyServer[];
+  /** The requests that failed in that time, and those of them with the most frequent error. */
+  failed: (Write | Read)[];
+  mostFailed: (Write | Read)[];
+  faults: Injection[];
+}
+
+export function readState(moment: Moment): State {
+  const { analysis, facts, use, outage, time, atMs } = moment;
+  const { leaderKeys, gaps, start, config } = facts;
+  const nodes = start?.nodes ?? [];
+  const leader = leaderKeys.findLast(({ op, t }) => op === 'put' && t <= atMs)?.holder ?? '';
+  const isBlind = gaps.some(({ observer, fromMs, t }) => watchesDcs(observer) && fromMs <= atMs && atMs <= t);
+  const faults = analysis.injections.filter(
+    (one) => isHealable(one) && one.beganMs <= atMs && atMs < (one.healing?.t ?? Infinity),
+  );
+  const isDown = (name: string): boolean =>
+    faults.some((one) => one.node === name && mayStopService(one)) ||
+    facts.containers.findLast(({ node, action, t }) => node === name && t <= atMs && /^(die|start)$/.test(action))
+      ?.action === 'die';
+  const members = nodes.filter(({ role, site }) => isDcs(role) && site === siteOf(nodes, leader));
+  const dcsDown = members.map(({ name }) => name).filter(isDown);
+  const routers = nodes.filter(
+    ({ role, name }) => role !== 'patroni' && !isDcs(role) && isProxyOf(name, routeOf(config)),
+  );
+  const isInUse = routesAt(facts, atMs);
+  const changes = facts.proxyServers.filter(
+    ({ backend, proxy, t }) =>
+      backend === (use === 'write' ? 'postgres_rw' : 'postgres_ro') && t <= atMs && isInUse(proxy),
+  );
+  const failed = (use === 'write' ? facts.unacknowledged : facts.reads).filter(
+    (one) => one.outcome !== 'ok' && isWithin(one, time) && !wasAbandoned(one),
+  );
+  return {
+    ...moment,
+    holder: isBlind || leader === '' ? undefined : holderAt(leaderKeys, atMs),
+    leader,
+    answer: findAnswer(facts, leader, atMs, outage),
+    dcsDown: members.length - dcsDown.length < majorityOf(members.length) ? dcsDown : [],
+    routersDown: routers.map(({ name }) => name).filter(isDown),
+    servers: [...grouped(changes, ({ proxy, server }) => `${proxy} ${server}`).values()]
+      .flatMap((own) => own.at(-1) ?? [])
+      .filter(({ proxy }) => !isDown(proxy)),
+    failed,
+    mostFailed: findMostFrequent(failed, ({ code, message = '' }) => `${code} ${fingerprintError(message)}`),
+    faults,
+  };
+}
+
+/** Whether the node's Patroni did not answer our polls then. */
+export function isSilent({ facts, atMs }: Moment, name: string): boolean {
+  return facts.members.findLast(({ node, t }) => node === name && t <= atMs)?.reachable === false;
+}
+
+/** A cycle of Patroni may take this much longer than loop_wait. */
+const CYCLE_WORK_MS = 3000;
+
+/** The time up to the moment in which every Patroni that runs has logged a decision. */
+export function findLastCycle({ facts, outage, atMs }: Moment): Interval {
+  const cycleMs = (facts.config?.patroni.loopWaitMs ?? 0) + CYCLE_WORK_MS;
+  return { fromMs: Math.max(atMs - cycleMs, Math.min(outage.fromMs, facts.firstFaultMs ?? 0)), toMs: atMs };
+}
