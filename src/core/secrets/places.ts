@@ -5,7 +5,8 @@ import { HIDDEN } from './hidden.js';
 
 const URL_LOGIN = /(:\/\/[^\s:/@]*:)\S*@|(:\/\/)[^\s:/@]{20,}@/g;
 /** Up to the end of the URL. The punctuation after it belongs to the sentence. */
-const URL_QUERY = /(:\/\/[^\s?"]*\?|(?<=^|[\s"'])\/[^\s?"']*\?(?=[\w.%-]+=))(?:[^\s"]*[^\s"'`,.:;)>])/g;
+const URL_QUERY =
+  /(:\/\/[^\s?"]*\?|(?<=^|[\s"'])\/[^\s?"']*\?(?!lag=\d+[kKMGT]?B?(?:[\s"'`;,)]|$))(?=[\w.%-]+=))(?:[^\s"]*[^\s"'`,.:;)>])/g;
 
 /** What PostgreSQL, pgaudit and auto_explain put before a statement or its values. */
 const BEFORE_SQL =
@@ -39,7 +40,7 @@ export function maskUrls(text: string): string {
   return maskQueries(text.includes('@') ? text.replace(URL_LOGIN, `$1$2${HIDDEN}@`) : text);
 }
 
-/** Hides the query of each URL, and of each path of a request. */
+/** Hides the query of each URL, and of each path of a request, but for the lag limit of a health check. */
 export function maskQueries(text: string): string {
   return text.includes('?') ? text.replace(URL_QUERY, `$1${HIDDEN}`) : text;
 }

@@ -81,6 +81,8 @@ it.each([
     '[hidden] exited with code=1',
   ],
   ['ERROR: 2026/03/01 10:00:00.1 Put "https://s3.example/wal?Sig=X": i/o timeout', '/wal?[hidden]": i/o timeout'],
+  ['GET /replica?lag=1MB HTTP/1.0', 'GET /replica?lag=1MB HTTP/1.0'],
+  ['GET /replica?lag=1MB&sig=X HTTP/1.0', 'GET /replica?[hidden] HTTP/1.0'],
   ['GET /primary?sig=X HTTP/1.0', 'GET /primary?[hidden] HTTP/1.0'],
   ['+ export DB_LOGIN=X', '+ export [hidden]'],
   ['++ log X ERROR: now', '++ log [hidden]'],
