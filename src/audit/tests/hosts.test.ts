@@ -155,7 +155,7 @@ it('edits no generated file on a host, and presents a client certificate there',
   expect(commands.join('\n')).toMatch(/\/patroni \/tls\/a.crt \/tls\/a.key[^]*PATRONI_CTL_KEYFILE=.* pause --wait/);
   expect(commands.join('\n')).not.toMatch(/\breplace /);
   expect(result.runbook?.steps.map(({ text }) => text).join()).toMatch(
-    /of Puppet, without running it: for `watchdog.*, in db1:.*Pause.*of Puppet, without running it: for `option/,
+    /of Puppet, without running it: for `mode: required` under watchdog.*, in db1:.*Pause.*of Puppet, without running it: for `option/,
   );
 });
 

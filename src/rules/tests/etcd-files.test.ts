@@ -167,7 +167,7 @@ describe('the way from Patroni to etcd', () => {
     [
       'a template for all members',
       [['etcd', /192.0.2.2(\d)/g, '{{ ip$1 }}'], ['etcd', /name: .*/, 'name: {{ n }}'], ...only(1)],
-      'an etcd of its own dcs',
+      'working addresses of its own dcs',
     ],
     ['a name that systemd fills in', [['etcd', /name: .*/, 'name: %H'], ...AS_UNIT], ''],
     ['one file for all', only(2), 'like the first, for 2 of 3 members'],
@@ -210,7 +210,7 @@ describe('the way from Patroni to etcd', () => {
       '',
     ],
     ['a placeholder with its value', [add('etcd', 'election-timeout: ${T}'), add('e.env', 'T=2000')], ''],
-    ['a placeholder without one', [['etcd', /192.0.2.2\d:2379/g, '${IP}:2379']], 'an etcd of its own dcs'],
+    ['a placeholder without one', [['etcd', /192.0.2.2\d:2379/g, '${IP}:2379']], 'working addresses of its own dcs'],
     [
       'a unit with a part of the flags',
       [['etcd', /^(listen|advertise|initial-adv).*\n/gm, ''], ...AS_UNIT, ...only(1)],

@@ -50,7 +50,7 @@ export const STATE_REMEDIES: readonly StateRemedy[] = [
   },
   { text: '{Do:untag-nofailover}.', leader: ['changes'], when: hasTaggedStandbys },
   {
-    text: 'With `watchdog.mode: required`, a node leads only if Patroni can open the device. Provide it, or use the mode `automatic`.',
+    text: 'With `mode: required` under watchdog, a node leads only if Patroni can open the device. Provide it, or use the mode `automatic`.',
     rule: 'broken-watchdog',
     leader: ['changes'],
     when: (state) => barsCandidate(state, 'watchdog'),

@@ -162,7 +162,12 @@ export function summarizeStretch({ of, times, timer, unusedMs }: Stretch, { fact
 
 function formatValue({ program, name }: ProgramSetting, config: EffectiveConfig | null): string | undefined {
   const { patroni, haproxy, pgbouncer, pooler, vip, dcs } = config ?? {};
-  const counts: Record<string, number | undefined> = { 'HAProxy rise': haproxy?.rwRise, 'HAProxy fall': haproxy?.fall };
+  const counts: Record<string, number | undefined> = {
+    'HAProxy rise': haproxy?.rwRise,
+    'HAProxy fall': haproxy?.fall,
+    'keepalived rise': vip?.vrrp?.rise,
+    'keepalived fall': vip?.vrrp?.fall,
+  };
   const timesMs: Record<string, number | undefined> = {
     'Patroni ttl': patroni?.ttlMs,
     'Patroni loop_wait': patroni?.loopWaitMs,
@@ -174,6 +179,9 @@ function formatValue({ program, name }: ProgramSetting, config: EffectiveConfig 
     'HAProxy timeout check': haproxy?.timeoutCheckMs,
     'PgBouncer server_login_retry': pooler?.loginRetryMs ?? pgbouncer?.serverLoginRetryMs,
     'etcd election-timeout': dcs?.electionMs,
+    'keepalived interval': vip?.vrrp?.intervalMs,
+    'keepalived advert_int': vip?.vrrp?.advertMs,
+    'keepalived preempt_delay': vip?.vrrp?.preemptDelayMs,
     'vip-manager interval': vip?.vipManagerIntervalMs,
   };
   const ms = timesMs[`${program} ${name}`];
