@@ -6,6 +6,7 @@ import { byHand, type Edit, type Setting } from '../cluster/source/edit.js';
 import type { FileNode, Files } from './files.js';
 import { caveat, requirement, type Fix, type Severity } from './fix.js';
 import type { Assumption } from '../cluster/source/origin.js';
+import { listProgramsOnMachine } from '../cluster/topology/layout.js';
 
 /** What the walk of a write (follow.ts) and the model of each program know of each other. */
 
@@ -126,7 +127,8 @@ export function isFlaw(stop: Stop): stop is Flaw {
 
 /** Whether a host, or one of its programs, is dead. */
 export function isDead({ layout }: Files, { dead }: FailureCase, host: string, program?: string): boolean {
-  return dead !== undefined && isSameHost(dead.host, host, layout) && (dead.program ?? program) === program;
+  if (dead?.program !== undefined) return dead.program === program && isSameHost(dead.host, host, layout);
+  return dead !== undefined && listProgramsOnMachine(dead.host, layout).includes(host);
 }
 
 export function leads({ layout }: Files, { leader }: FailureCase, host: string): boolean {

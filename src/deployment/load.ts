@@ -19,6 +19,7 @@ import { Hosts } from './hosts.js';
 import { PROGRAM_KINDS } from './registry.js';
 import { Findings } from '../cluster/source/section.js';
 import type { Source } from '../cluster/source/source.js';
+import { findSharedMachines } from './shared-machines.js';
 
 /** What a step of `loadDeployment` may ask for, once an earlier step has added it. */
 export interface Loading extends Programs {
@@ -56,6 +57,8 @@ export async function loadDeployment(source: Source, findings: Findings): Promis
   const withHaproxy = { ...withVirtualIp, haproxy: resolveHaproxy(withVirtualIp) };
   const { etcd, virtualIp, haproxy, parsed, nodes } = withHaproxy;
   const programs = { patroni, etcd, virtualIp, haproxy, pgbouncer: resolvePgbouncer(withHaproxy) };
+  const sharedMachines = findSharedMachines(source, programs, nodes.network, findings);
+  if (sharedMachines) patroni.layout.sharedMachines = sharedMachines;
   return { ...assembleDeployment(programs, etcd.members?.size), parsed, nodes };
 }
 

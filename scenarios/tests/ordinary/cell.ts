@@ -29,7 +29,7 @@ export interface Answer {
 /** One mistake, which replaces `from` with `to` in the files that match `file`. */
 interface Mistake extends Omit<Answer, 'verdict'> {
   file: RegExp;
-  from: string;
+  from: string | RegExp;
   to: string;
 }
 
@@ -39,7 +39,7 @@ export interface Setup {
   router: string;
   /** The line that decides most of the sound set-up's results. */
   line: Line;
-  sound: Readonly<Record<Core, Answer> & Partial<Record<Further, Answer>>>;
+  sound: Readonly<Partial<Record<Scenario, Answer>>>;
   /** It makes `leader-kill` fail. The deciding line is the changed one, unless `line` names another. */
   mistake: Mistake;
   /** Limits that the sound files miss because of their timers. */

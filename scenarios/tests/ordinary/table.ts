@@ -63,6 +63,23 @@ const TABLE: Readonly<Record<string, Setup>> = {
       outage: 'endless',
     },
   },
+  'swarm-placement': {
+    limit: '--rto 45s',
+    router: 'libpq',
+    line: ttl(30),
+    // etcd's leader dies too. Its successor comes within two election timeouts, and lets every lease begin anew.
+    sound: {
+      'leader-kill': pass(20, 38.5),
+    },
+    // Patroni then knows only the member on the first node's machine.
+    mistake: {
+      file: /compose\.yml/,
+      from: /(?<=advertise-client-urls=http:..)store-[bc]/g,
+      to: 'store-a',
+      line: { file: /compose\.yml/, text: 'advertise-client-urls' },
+      outage: 'endless',
+    },
+  },
   'haproxy-one-port': {
     limit: '--rto 45s',
     router: 'haproxy',

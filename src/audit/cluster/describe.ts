@@ -2,7 +2,7 @@ import { readStackFile } from '../../cluster/components/haproxy/edit-file.js';
 import { NO_HTTP_CHECK } from '../../cluster/components/haproxy/health-check.js';
 import { useOf, type Listener } from '../../cluster/components/haproxy/listeners.js';
 import { usedDcsSection } from '../../cluster/components/patroni/node-config.js';
-import { programsOnHostOf, CLOSED_PORT, type Address, type NodeLayout } from '../../cluster/topology/layout.js';
+import { listProgramsOnMachine, CLOSED_PORT, type Address, type NodeLayout } from '../../cluster/topology/layout.js';
 import type { Warning } from '../../rules/rule.js';
 import { assumptionsOf } from '../../rules/weigh/assumptions.js';
 import { findDeployment, labelOf, type Input } from '../../deployment/input/input.js';
@@ -56,7 +56,7 @@ export function describeCluster(input: Input, warnings: readonly Warning[] = [])
   const programs = findDeployment(input)
     .hosts.flatMap((one) => one.programs)
     .flatMap(({ program, host }) => (program === 'patroni' || program === 'dcs' ? host : []));
-  const hostOf = (program: string): string => programsOnHostOf(program, layout)[0] ?? program;
+  const hostOf = (program: string): string => listProgramsOnMachine(program, layout)[0] ?? program;
   const entries = entriesOf(input, hostOf);
   const ids = new Set([...programs.map(hostOf), ...entries.flatMap(({ targets }) => targets.map(({ host }) => host))]);
   const hosts = [...ids].map((id) => ({

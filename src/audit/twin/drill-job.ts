@@ -16,6 +16,7 @@ import type { Stack } from '../../deployment/input/input.js';
 import { withoutAddress } from '../../deployment/input/without-address.js';
 import { findWorstLeader } from '../../rules/question/worst-placement.js';
 import { hasSharedHosts } from '../../scenario/file/worst-case.js';
+import { listMachines } from '../../cluster/topology/layout.js';
 
 export type { Standard };
 
@@ -81,7 +82,7 @@ export function expectationsOn(
 /** A host fails with all its programs. Where it has every node, one drill shows that, and the others hit one node. */
 function stepsOn(stack: Stack, drill: Drill, { configuration: { nodes } }: Standard): Drill['steps'] {
   const { steps, situations, isBasic } = drill;
-  const hosts = stack.layout?.sharedHosts ?? [];
+  const hosts = listMachines(stack.layout);
   const isOneHost = hosts.some((programs) => nodes.every((node) => programs.includes(node.name)));
   if (!hasSharedHosts(stack) || !situations.includes('host-lost') || (isOneHost && !isBasic)) return steps;
   return steps.map((step) => ('fault' in step ? { ...step, wholeHost: true } : step));

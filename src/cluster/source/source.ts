@@ -34,6 +34,8 @@ export interface SourceHost {
   name: string;
   /** Its IP addresses and further names. */
   addresses: readonly string[];
+  /** Of a container: the machine to which its scheduler pins it. A label is only assumed to be that of one machine. */
+  machine?: { name: string; isLabel: boolean } | undefined;
   /** The kernel settings that were read: `net.ipv4.ip_nonlocal_bind`. */
   sysctls?: ReadonlyMap<string, number> | undefined;
   /** Those users of keepalived's scripts that exist, if the host was asked. */

@@ -140,6 +140,10 @@ export const layoutSchema = z
   .strictObject({
     nodes: z.record(program, node).default({}),
     sharedHosts: z.array(z.array(program).min(2)).optional().describe('Programs on one host: [[patroni1, dcs1]].'),
+    sharedMachines: z
+      .array(z.array(z.string().regex(/^(patroni|dcs|proxy)[1-9]$/, 'expected patroni1, dcs1 or proxy1')).min(2))
+      .optional()
+      .describe('Containers on one machine. They fail together, but each has its own addresses and loopback.'),
     initdb: z
       .strictObject({
         checksums: z.boolean().optional(),
@@ -200,4 +204,19 @@ export interface Legend {
 /** The programs on the host of a program, that one too. */
 export function programsOnHostOf(program: string, layout: Pick<Layout, 'sharedHosts'> | undefined): readonly string[] {
   return layout?.sharedHosts?.find((programs) => programs.includes(program)) ?? [program];
+}
+
+type Sharing = Pick<Layout, 'sharedHosts' | 'sharedMachines'>;
+
+/** Returns each group of programs that fail together: those of one host, and those of the containers on one machine. */
+export function listMachines({ sharedHosts = [], sharedMachines = [] }: Sharing = {}): string[][] {
+  return [...sharedHosts, ...sharedMachines].reduce<string[][]>((machines, programs) => {
+    const joined = machines.filter((machine) => machine.some((one) => programs.includes(one)));
+    return [...machines.filter((one) => !joined.includes(one)), [...new Set([...joined.flat(), ...programs])]];
+  }, []);
+}
+
+/** Returns the programs that fail together with a program, that one too. */
+export function listProgramsOnMachine(program: string, layout: Sharing | undefined): readonly string[] {
+  return listMachines(layout).find((programs) => programs.includes(program)) ?? [program];
 }

@@ -18,6 +18,7 @@ import type { VirtualIpDeployment } from '../programs/vip/load.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Stack } from './input.js';
 import { createTerm, listFailoverTimers, SILENT_STANDBY_TIMERS, sumTimers } from '../../verdict/model/timers.js';
+import { listMachines } from '../../cluster/topology/layout.js';
 
 /** The load of a twin. It is light, so that several twins fit on one machine. */
 export const LOAD = { writesPerSecond: 20, readsPerSecond: 10, writers: 4, readers: 4 };
@@ -66,7 +67,7 @@ export function boundsOf(
     standbyAhead: findStandbyAhead('gone', { patroni, commitsWait, synchronous, confirmers }),
   } as const;
   const { timing } = alone.dcs.model;
-  const hasDcsBeside = stack.layout?.sharedHosts?.some(
+  const hasDcsBeside = listMachines(stack.layout).some(
     (programs) => programs.some((one) => one.startsWith('dcs')) && programs.some((one) => nodes.includes(one)),
   );
   const worst = { ...alone, dcsLeaderLostMs: hasDcsBeside ? 0 : undefined };

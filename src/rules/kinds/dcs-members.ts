@@ -1,4 +1,4 @@
-import { programsOnHostOf } from '../../cluster/topology/layout.js';
+import { listMachines, listProgramsOnMachine } from '../../cluster/topology/layout.js';
 import { formatList, formatNodes, nameOf } from '../../deployment/describe.js';
 import { byHand } from '../../cluster/source/edit.js';
 import { inLayout, type FileNode } from '../../deployment/files.js';
@@ -28,9 +28,11 @@ function changeMembers(remedy: string): Fix {
 
 const smallDcs = rule('small-dcs', ({ configuration: { dcsMembers = 0, isDcsOfPods }, promises, files }) => {
   if (promises.dcsSurvivesMember !== false || isDcsOfPods) return undefined;
-  const sharesHost = files?.layout.sharedHosts?.flat().some((program) => program.startsWith('dcs'));
+  const sharesHost = listMachines(files?.layout)
+    .flat()
+    .some((program) => program.startsWith('dcs'));
   const diesWithLeader = files?.nodes.some(
-    ({ name, mayLead }) => mayLead && programsOnHostOf(name, files.layout).some((one) => one.startsWith('dcs')),
+    ({ name, mayLead }) => mayLead && listProgramsOnMachine(name, files.layout).some((one) => one.startsWith('dcs')),
   );
   return {
     title: 'The DCS does not survive the loss of one member',
@@ -58,7 +60,7 @@ const evenDcs = fileRule('even-dcs', (_files, { configuration: { dcsMembers = 0 
 
 const dcsOnOneHost = fileRule('dcs-on-one-host', (files, { configuration: { dcsMembers = 0 } }) => {
   const countOf = (programs: readonly string[]): number => programs.filter((one) => one.startsWith('dcs')).length;
-  const host = files.layout.sharedHosts?.find((programs) => countOf(programs) >= Math.max(2, dcsMembers / 2));
+  const host = listMachines(files.layout).find((programs) => countOf(programs) >= Math.max(2, dcsMembers / 2));
   if (!host) return undefined;
   return {
     title: 'The DCS loses its majority with one host',
@@ -74,7 +76,7 @@ const dcsOnOneHost = fileRule('dcs-on-one-host', (files, { configuration: { dcsM
 /** A member on the node's own host is a usual choice, and they fail together. */
 const oneDcsAddress = fileRule('one-dcs-address', (files, { promises }) => {
   const isBeside = ({ name, dcs }: FileNode): boolean | undefined =>
-    files.layout.sharedHosts?.some((programs) => programs.includes(name) && programs.includes(dcs?.[0]?.host ?? ''));
+    listMachines(files.layout).some((programs) => programs.includes(name) && programs.includes(dcs?.[0]?.host ?? ''));
   const nodes = files.nodes.filter((node) => node.dcs?.length === 1 && !isBeside(node));
   if (!nodes[0] || promises.dcsSurvivesMember === false) return undefined;
   const address = formatList(nodes.map(({ dcs }) => nameOf(files, dcs?.[0]?.host ?? '')));

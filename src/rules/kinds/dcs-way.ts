@@ -6,7 +6,18 @@ import { bothFixes, requirement, type Fix } from '../../deployment/fix.js';
 import { flagOf, intendedFlag } from '../../cluster/topology/programs/etcd/file.js';
 import { DcsWalk, type Break } from '../../cluster/topology/programs/etcd/walk.js';
 import { TWIN_RELEASE } from '../../cluster/topology/programs/etcd/flags.js';
-import { inAnyDrill, type Found, type Problem, type Subject, fileRule, reading } from '../rule.js';
+import {
+  inAnyDrill,
+  LASTING_OUTAGE,
+  type Found,
+  type Problem,
+  type Situation,
+  type Subject,
+  fileRule,
+  reading,
+} from '../rule.js';
+import { listProgramsOnMachine } from '../../cluster/topology/layout.js';
+import { listAdvertisedMembers } from '../../cluster/topology/programs/etcd/member.js';
 
 /** The rules that follow each Patroni to one DCS with a majority. */
 
@@ -28,14 +39,15 @@ const COPIES = { subject: "etcd's other files", assumed: 'like the first', optio
 
 const walks = new WeakMap<Files, DcsWalk>();
 
-function dcsRule(name: string, check: (walk: DcsWalk, files: Files) => Found | undefined): Problem {
-  return fileRule(name, (files, { configuration: { software = { releases: {} } } }: Subject) => {
+function dcsRule(name: string, check: (walk: DcsWalk, files: Files, subject: Subject) => Found | undefined): Problem {
+  return fileRule(name, (files, subject) => {
+    const { software = { releases: {} } } = subject.configuration;
     const [release] = releasesOf(software, 'etcd');
     const { instances } = files.deployment.etcd;
     const members = instances.map(({ config }) => config);
     const walk = walks.get(files) ?? new DcsWalk(files.layout, members, release);
     walks.set(files, walk);
-    const found = check(walk, files);
+    const found = check(walk, files, subject);
     const isOfCopies = found?.rulesOut && found.cause?.of === 'line' && instances.some(({ isCopy }) => isCopy);
     return isOfCopies ? { restsOn: COPIES, ...found } : found;
   });
@@ -191,6 +203,47 @@ const dcsAddress = dcsRule('dcs-address', (walk, files) => {
   };
 });
 
+/** Patroni replaces its list of addresses with those that the members advertise (dcs/etcd.py, _refresh_machines_cache). */
+const sameAddress = dcsRule('dcs-same-address', (walk, files, { configuration }) => {
+  const members = walk.members.filter((member) => !walk.whyOut(member));
+  const advertised = listAdvertisedMembers(members);
+  const hidden = members.filter(({ host }) => !advertised.includes(host));
+  const [cause, ...otherCauses] = hidden.map((member) => member.placeOf('advertise-client-urls'));
+  if (!cause || files.nodes.every(({ dcsClient }) => dcsClient?.usesProxies)) return undefined;
+  const format = (hosts: readonly string[]): string => formatList(hosts.map((host) => hostOf(files, host)));
+  const found = {
+    title: 'Members of etcd advertise the same address',
+    text: `etcd on ${format(hidden.map(({ host }) => host))} has another member's address in advertise-client-urls: Patroni then asks only ${format(advertised)}, whatever its own file lists`,
+    cause,
+    otherCauses,
+    fix: byHandOnly(
+      "put each member's own address in its `advertise-client-urls` (ETCD_ADVERTISE_CLIENT_URLS), and restart one member at a time",
+      `Each member listens at that address, and every node reaches it. ${SNAPSHOT}`,
+    ),
+  };
+  const machine = listProgramsOnMachine(advertised[0] ?? '', files.layout);
+  if (advertised.some((host) => !machine.includes(host))) return { ...found, severity: 'advice' };
+  const diesWithLeader = files.nodes.some(({ name, mayLead }) => mayLead && machine.includes(name));
+  // In failsafe mode a leader outlasts its DCS, so only the loss of both is certain to stop writes.
+  const { failsafeMode } = configuration.patroni;
+  const ofLeader: Situation[] = diesWithLeader ? ['host-lost'] : [];
+  const rulesOutIn: Situation[] = failsafeMode ? ofLeader : [...ofLeader, 'dcs-member-gone'];
+  return {
+    ...found,
+    severity: 'no-failover',
+    text: `${found.text}, and there is no failover while that host is down`,
+    symptoms: [
+      { harm: 'outage', when: ['dcs-member-gone'], lastsUntilHeal: true },
+      ...(diesWithLeader ? [{ ...LASTING_OUTAGE, when: ofLeader }] : []),
+    ],
+    ...(rulesOutIn.length > 0 && {
+      rulesOut: 'rto',
+      rulesOutIn,
+      rulesOutUnless: diesWithLeader ? (failsafeMode ? ['standby-gone'] : []) : ['host-lost'],
+    }),
+  };
+});
+
 const forcedCluster = dcsRule('dcs-force-new-cluster', (walk, files) => {
   const forced = walk.members.filter((one) => one.isOn('force-new-cluster') && walk.members.length > 1);
   if (!forced[0]) return undefined;
@@ -255,6 +308,7 @@ export const DCS_WAY_RULES = [
   splitDcs,
   dcsApi,
   dcsAddress,
+  sameAddress,
   memberOut,
   ...[forcedCluster, ignoredSetting, neverCompacts].map((problem) => reading(['etcd'], problem)),
 ];

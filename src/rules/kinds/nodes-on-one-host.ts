@@ -3,10 +3,11 @@ import { byHand } from '../../cluster/source/edit.js';
 import { inLayout } from '../../deployment/files.js';
 import { requirement } from '../../deployment/fix.js';
 import { LASTING_OUTAGE, fileRule } from '../rule.js';
+import { listMachines } from '../../cluster/topology/layout.js';
 
 export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, { configuration: { patroni } }) => {
-  const groups = layout.sharedHosts?.map((programs) => nodes.filter(({ name }) => programs.includes(name)));
-  const together = groups?.find(({ length }) => length > 1);
+  const groups = listMachines(layout).map((programs) => nodes.filter(({ name }) => programs.includes(name)));
+  const together = groups.find(({ length }) => length > 1);
   if (!together?.[1]) return undefined;
   const hasSurvivor = nodes.some((node) => node.mayLead && !together.includes(node));
   const standby = patroni.synchronousMode ? ', and they may be the leader and its synchronous standby' : '';

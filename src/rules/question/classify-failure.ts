@@ -8,6 +8,7 @@ import { isLasting, listWithFullHolds, silencesStandby } from '../../scenario/fi
 import type { Situation } from '../rule.js';
 import { survives, type Failure } from '../weigh/failure.js';
 import type { Standard } from '../weigh/standard.js';
+import { listMachines } from '../../cluster/topology/layout.js';
 
 /** Returns the steps of a scenario as the rules see them: in the same terms as the drills of an audit. */
 export function classifyFailure(scenario: Scenario, standard: Standard): Failure {
@@ -35,7 +36,7 @@ export function describeFailure(situations: readonly Situation[], standard: Stan
 function hasDcsBesideNodes({ stack, steps }: Scenario): boolean {
   const hitsHosts = listFaults(steps).some((step) => 'wholeHost' in step && step.wholeHost === true);
   const has = (programs: readonly string[], name: string): boolean => programs.some((one) => one.startsWith(name));
-  return hitsHosts && (stack.layout?.sharedHosts ?? []).some((host) => has(host, 'dcs') && has(host, 'patroni'));
+  return hitsHosts && listMachines(stack.layout).some((host) => has(host, 'dcs') && has(host, 'patroni'));
 }
 
 function listSituations(step: FaultStep, scenario: Scenario, standard: Standard): Situation[] {

@@ -1,10 +1,11 @@
-import { programsOnHostOf } from '../../cluster/topology/layout.js';
+import { listProgramsOnMachine } from '../../cluster/topology/layout.js';
 import { downtimeMs, sparesPostgres, usesWatchdog } from '../../cluster/topology/twin/unit.js';
 import type { Stack } from '../../deployment/input/input.js';
 import type { Position } from '../../history/placement.js';
 import type { WantedPlacement } from '../../scenario/file/placement.js';
 import type { Failure } from '../weigh/failure.js';
 import type { Standard } from '../weigh/standard.js';
+import { listAdvertisedMembers, membersOf } from '../../cluster/topology/programs/etcd/member.js';
 
 /** Where the roles of a twin have to be, so that a failure does most harm. */
 
@@ -37,7 +38,11 @@ function measureWeakness(node: string, { situations }: Failure, stack: Stack, { 
     return (1 + lackOfFencing(node, stack)) * Math.min(downtimeMs(unit), configuration.patroni.ttlMs);
   }
   const losesLeader = situations.includes('leader-gone') && !situations.includes('holder-lost');
-  return losesLeader ? programsOnHostOf(node, stack.layout).length : 0;
+  if (!losesLeader) return 0;
+  const programs = listProgramsOnMachine(node, stack.layout);
+  const advertised = listAdvertisedMembers(membersOf(stack.programs));
+  const hasWholeDcs = advertised.length > 0 && advertised.every((host) => programs.includes(host));
+  return programs.length + (hasWholeDcs ? 1000 : 0);
 }
 
 /** Returns the node whose failure does most harm; undefined where they are all alike. */

@@ -36,6 +36,7 @@ const only = (...kept: number[]): Replacement[] =>
 const COMMENT = add('etcd', 'initial-cluster-state: "new" # at first');
 const API_2: Replacement = ['db', 'etcd3:', 'etcd:'];
 const BESIDE: Replacement = ['', /192\.0\.2\.2/g, '192.0.2.1'];
+const ONE_ADDRESS: Replacement = ['etcd', /(advertise-client-urls: ).*/, '$1http://192.0.2.21:2379'];
 const TLS: Replacement[] = [
   ['etcd', /http:(?=[^,\n]*2379)/g, 'https:'],
   add('etcd', 'client-transport-security:\n  cert-file: /CANARY\n  key-file: /CANARY\n  trusted-ca-file: /CANARY'),
@@ -138,6 +139,8 @@ describe('the way from Patroni to etcd', () => {
       [['etcd', /(advertise-client-urls: ).*/, '$1http://localhost:2379']],
       'dcs-address! etcd1:5',
     ],
+    ['one advertised address', [ONE_ADDRESS], 'dcs-same-address! etcd2:5'],
+    ['one advertised address, on the host of a node', [ONE_ADDRESS, BESIDE], 'dcs-same-address! etcd2:5'],
     ['another port than Patroni has', [['etcd', /2379/g, '2479']], 'dcs-address! db1.yml:7'],
     ['https for a Patroni with http', TLS, 'dcs-address! etcd1:4'],
     ['no client certificate', [...TLS, client('  protocol: https')], 'dcs-address! etcd1:12'],
@@ -336,6 +339,14 @@ describe('a fix of etcd by hand', () => {
       {
         'give each Patroni the `protocol` at which all members of etcd listen, for https with `cacert`, `cert` and `key`, and restart it in a paused cluster':
           edit(client('  protocol: https\n  cacert: /a\n  cert: /b\n  key: /c')),
+      },
+    ],
+    [
+      'dcs-same-address',
+      [ONE_ADDRESS],
+      {
+        "put each member's own address in its `advertise-client-urls` (ETCD_ADVERTISE_CLIENT_URLS), and restart one member at a time":
+          edit(...each('advertise-client-urls', 'http://OWN:2379')),
       },
     ],
     [

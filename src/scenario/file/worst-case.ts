@@ -5,6 +5,7 @@ import { findPart } from '../faults/selectors.js';
 import { stepTraits } from '../steps/registry.js';
 import type { FaultStep, Scenario, Step } from './schema.js';
 import { isHealOf, singleSteps, waitsForFailover } from './steps.js';
+import { listMachines } from '../../cluster/topology/layout.js';
 
 /** What the worst case of a fault is: for how long it lasts, when it strikes, and what it takes along. */
 
@@ -101,7 +102,7 @@ function hitsHost(step: FaultStep): boolean {
 
 /** Whether some programs of the twin stand for ones that share a host. A real host fails as a whole anyway. */
 export function hasSharedHosts({ layout, programs = [], project }: Scenario['stack']): boolean {
-  return !project && ((layout?.sharedHosts ?? []).length > 0 || programs.length > 0);
+  return !project && (listMachines(layout).length > 0 || programs.length > 0);
 }
 
 /**

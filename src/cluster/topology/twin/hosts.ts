@@ -1,7 +1,7 @@
 import { isDcs } from '../../components/dcs-models.js';
 import type { Topology } from '../../components/topology-schema.js';
 import { isProxy } from '../custom-haproxy.js';
-import { CLOSED_PORT, type Address, type Layout } from '../layout.js';
+import { CLOSED_PORT, listMachines, type Address, type Layout } from '../layout.js';
 import type { ProgramContainer } from '../programs/containers.js';
 import { addressOf } from './variables.js';
 
@@ -12,11 +12,13 @@ const PORT_NAMES = { postgres: 'postgres', rest: 'rest', pooler: 'pgbouncer', dc
 /** The containers that stand for the hosts of a layout. Each program has one, so a shared host has several. */
 export class TwinHosts {
   /** By the names of their services. */
-  readonly shared: string[][];
+  private readonly shared: string[][];
+  /** The services that fail together. */
+  readonly machines: string[][];
 
   constructor(
     private readonly services: Topology['services'],
-    { sharedHosts = [] }: Layout,
+    { sharedHosts = [], sharedMachines = [] }: Layout,
     readonly containers: readonly ProgramContainer[] = [],
   ) {
     const others = containers.flatMap(({ host }) => (sharedHosts.flat().includes(host) ? [] : host));
@@ -27,6 +29,10 @@ export class TwinHosts {
       ]),
     ]);
     this.shared = hosts.filter((names, index) => index < sharedHosts.length || names.length > 1);
+    this.machines = listMachines({
+      sharedHosts: this.shared,
+      sharedMachines: sharedMachines.map((programs) => programs.flatMap((program) => this.beside(program))),
+    });
   }
 
   /** The services on the host of a program, that one first. */

@@ -58,7 +58,7 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: TwinKeys): St
   });
   const placed = services.map(({ name }) => [name, atFixedAddress(name, compose[name] ?? {}, hosts)] as const);
   const withHost = (service: (typeof services)[number]): typeof service => {
-    const [host] = hosts.shared.find((names) => names.includes(service.name)) ?? [];
+    const [host] = hosts.machines.find((names) => names.includes(service.name)) ?? [];
     return host === undefined ? service : { ...service, host };
   };
   const { programs } = stack;

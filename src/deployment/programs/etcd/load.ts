@@ -79,7 +79,11 @@ export function resolveEtcd({
         port: undefined,
       },
   );
-  const members = takeDcsMembers(network, declared, findings, etcd.real ?? (deployed?.length ? deployed : undefined));
+  const pinned = [...source.launches.flatMap(({ host }) => host ?? []), ...(source.dcsHosts ?? [])].flatMap((host) =>
+    host.machine ? [host.name, ...host.addresses] : [],
+  );
+  const real = etcd.real ?? (deployed?.length ? deployed : undefined);
+  const members = takeDcsMembers(network, declared, findings, { real, pinned });
   const instances = listInstances(members.size);
   const isCounted = Boolean(declared ?? etcd.real ?? deployed?.length);
   return { timers, members, instances, isCounted, hasOwnFiles: instances.length > 0, places: network.standIns.places };

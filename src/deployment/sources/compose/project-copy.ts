@@ -161,7 +161,8 @@ export class ProjectCopy {
       if (!isRead(key)) tree.keys?.delete(key);
     }
     definition.isPlaced = getChild(tree, 'deploy', 'placement') !== undefined;
-    keepKeys(getChild(tree, 'deploy'), /^(replicas|mode|restart_policy)$/);
+    keepKeys(getChild(tree, 'deploy'), /^(replicas|mode|restart_policy|placement)$/);
+    keepKeys(getChild(tree, 'deploy', 'placement'), /^constraints$/);
     keepKeys(getChild(tree, 'deploy', 'restart_policy'), /^condition$/);
     const isSet = (variable: string): boolean => this.variables.some((entry) => entry.name === variable);
     definition.defaults = (printTree(tree, String).match(DEFAULTED) ?? []).filter((variable) => !isSet(variable));
@@ -173,8 +174,9 @@ export class ProjectCopy {
       tree.keys.set('dns', { path: tree.path, line: tree.line, text: '192.0.2.1' });
     // Compose wants numbers here.
     for (const [key, value] of tree.keys ?? []) {
-      if (!/^(ports|deploy|scale)$/.test(key) || !(isUnset(value) || getChild(value, 'mode')?.text === 'global'))
-        continue;
+      const numbers = key === 'deploy' ? [...(value.keys ?? [])].filter(([one]) => one !== 'placement') : undefined;
+      const isUnknown = isUnset(numbers ? { ...value, keys: new Map(numbers) } : value);
+      if (!/^(ports|deploy|scale)$/.test(key) || !(isUnknown || getChild(value, 'mode')?.text === 'global')) continue;
       tree.keys?.delete(key);
       if (key === 'ports') definition.hasUnknownPorts = true;
       else definition.unread.push({ ...value, name: key, why: 'the number of containers is not known' });

@@ -19,6 +19,7 @@ import { isModelled, parseImageName, PROGRAMS } from './programs.js';
 import type { Unread } from './project-copy.js';
 import { readContainer, type ContainerLaunch } from './read-container.js';
 import type { ComposeProject, Service } from './read-services.js';
+import { pinToMachines } from './placement.js';
 
 /** The containers of one Patroni cluster. */
 export interface Cluster {
@@ -78,6 +79,7 @@ export async function readClusters(
   // Where every node needs a profile, the cluster is what that profile starts.
   const chosen = ofNodes.some((own) => isActive(own, project.profiles)) ? [] : (ofNodes[0]?.slice(0, 1) ?? []);
   const active = containers.filter(({ profiles }) => isActive(profiles, [...project.profiles, ...chosen]));
+  pinToMachines(active.flatMap(({ launches }) => launches));
   const idle = containers.filter((one) => !active.includes(one)).flatMap(({ launches }) => launches);
   const differences = [
     ...project.unread.map((one) => describeUnread(one)),

@@ -51,7 +51,7 @@ interface ServiceConfig {
   container_name?: string;
   working_dir?: string;
   profiles?: string[];
-  deploy?: { replicas?: number; restart_policy?: { condition?: string } };
+  deploy?: { replicas?: number; placement?: { constraints?: string[] }; restart_policy?: { condition?: string } };
   scale?: number;
 }
 

@@ -44,6 +44,11 @@ export function membersOf(programs: readonly Program[] = []): EtcdMember[] {
     .map(({ host, file = '' }) => new EtcdMember(host, parseEtcdFile(`the file of etcd on ${host}`, file)));
 }
 
+/** Returns the members at the addresses that any member advertises to clients. Patroni asks only those. */
+export function listAdvertisedMembers(members: readonly EtcdMember[]): string[] {
+  return [...new Set(members.flatMap((member) => member.advertisedHosts))];
+}
+
 /** What a member of etcd makes of its file (embed/config.go). */
 export class EtcdMember {
   readonly isWhole: boolean;
@@ -99,6 +104,12 @@ export class EtcdMember {
     const usual = side === 'peer' ? USUAL_PORTS.etcdPeer : USUAL_PORTS.etcd;
     const unset = first?.host === '0.0.0.0' ? `${addressStandIn(this.host)}:${first.port}` : `localhost:${usual}`;
     return parseUrls(written ?? `http://${unset}`);
+  }
+
+  /** The members to which its advertised URLs lead a client. Any address that is no member's counts as its own. */
+  get advertisedHosts(): string[] {
+    if (!this.isWhole) return [this.host];
+    return this.advertises('client').map(({ host }) => /^dcs\d$/.exec(hostOfStandIn(host) ?? '')?.[0] ?? this.host);
   }
 
   /** The members with which it first starts. Without the setting it is alone. */

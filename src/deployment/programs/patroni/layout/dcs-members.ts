@@ -48,12 +48,12 @@ export interface DcsMembers {
 export const USUAL_SIZE = 3;
 const RAFT = 'partner_addrs';
 
-/** The members of the DCS, where they run, and which of them each node lists. */
+/** The members of the DCS, where they run, and which of them each node lists. `pinned`: those whose machine is known. */
 export function takeDcsMembers(
   network: Network,
   declared: DeclaredDcs | undefined,
   findings: Findings,
-  real?: readonly Endpoint[],
+  { real, pinned }: { real: readonly Endpoint[] | undefined; pinned: readonly string[] },
 ): DcsMembers {
   const { standIns } = network;
   const listings = listingsOf(network);
@@ -81,7 +81,11 @@ export function takeDcsMembers(
   if (place) for (const setting of ['dcsNodes', 'sharedHosts']) standIns.locate(setting, place);
   for (const [index, { host }] of members.entries()) standIns.names[`dcs${index + 1}`] = host;
   if (listings[0]?.key === RAFT) placeRaft(members, listings, network);
-  if (members.some(({ host, beside }) => !beside && (isIP(host) === 0 || !network.machines.every(hasIp))))
+  const isPinned = network.machines.every(({ launch }) => launch?.host?.machine);
+  const unplaced = members.filter(
+    ({ host, beside }) => !beside && !(isPinned && pinned.some((one) => isSameHost(one, host))),
+  );
+  if (unplaced.some(({ host }) => isIP(host) === 0 || !network.machines.every(hasIp)))
     findings.assume(
       'hosts of the DCS',
       'its own, where a member has neither the address nor the name of a node',
