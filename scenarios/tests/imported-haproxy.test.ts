@@ -1,8 +1,14 @@
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { ensureImages } from '../../src/infra/images/images.js';
 import { checkHaproxy } from '../../src/deployment/sources/check-haproxy.js';
 import { importTexts } from '../../src/deployment/sources/testing/proxies.js';
+import { composeDirectory } from '../../src/core/paths.js';
+import { withTemporaryFolder } from '../../src/core/temporary-folder.js';
+import { checkOwnHaproxy } from '../../src/deployment/sources/check-own-haproxy.js';
+import { importWithDefaults } from '../../src/deployment/sources/import-stack.js';
 
 /** Its parts refer to each other, and the import renames or removes many of them. */
 const FILE = `# A comment
@@ -62,4 +68,60 @@ it('HAProxy accepts what is left of a file', async () => {
 
 it("HAProxy's refusal names the line of the user's file", async () => {
   await expect(check(FILE.replace('mode tcp', 'mood tcp'))).rejects.toThrow("h.cfg:10: unknown keyword 'mood'");
+});
+
+/** Checks the sample's haproxy.cfg with a change of its bytes. */
+function checkOwn(change: (bytes: string) => string, release?: string) {
+  return withTemporaryFolder(async (folder) => {
+    cpSync(join(composeDirectory(), 'examples', 'audit'), folder, { recursive: true });
+    const haproxy = join(folder, 'haproxy.cfg');
+    writeFileSync(haproxy, change(readFileSync(haproxy, 'latin1')), 'latin1');
+    const imported = await importWithDefaults({ haproxy, ...(release && { running: { haproxy: release } }) });
+    return checkOwnHaproxy(imported, {}, () => undefined);
+  });
+}
+
+const OF_HOST = `global
+  user nobody-here
+  group nobody-here
+  nbproc 1
+  lua-load /etc/haproxy/own.lua
+frontend web
+  mode http
+  bind 192.0.2.9:443 ssl crt /etc/ssl/own.pem
+  errorfile 503 /etc/haproxy/own.http
+  acl office src -f /etc/haproxy/office.lst
+  http-request deny if !office
+  use_backend %[req.hdr(host),map(/etc/haproxy/hosts.map)]
+backend site
+  server one web.invalid:443 ssl verify required ca-file /etc/ssl/own-ca.pem
+`;
+const TYPO = 'backend web\n  balnce first\n';
+
+it.each<[string, (bytes: string) => string]>([
+  ['a comment in Latin-1', (text) => `# f\xfcr\n${text}`],
+  ['the ends of lines of Windows', (text) => text.replaceAll('\n', '\r\n')],
+  ["what only the user's host has", (text) => text + OF_HOST],
+  ['a name that does not resolve here', (text) => `${text}backend web\n  server one web.invalid:80\n`],
+])("HAProxy takes the user's own file with %s", async (_what, change) => {
+  expect(await checkOwn(change)).toEqual([]);
+});
+
+it.each<[string, (bytes: string) => string, RegExp]>([
+  ['no last newline', (text) => text.trimEnd(), /haproxy.cfg:\d+:1: Missing LF/],
+  ['no last newline, beside missing files', (text) => text + OF_HOST.trimEnd(), /Missing LF/],
+  ['a byte-order mark', (text) => `\xef\xbb\xbf${text}`, /haproxy.cfg:1:1: unknown keyword '<byte-order mark>/],
+  ['a typo in a section that the twin lacks', (text) => text + OF_HOST + TYPO, /unknown keyword 'balnce'/],
+  ['a missing backend', (text) => `${text}frontend web\n  bind :80\n  default_backend gone\n`, /default_backend/],
+])("HAProxy refuses the user's own file with %s", async (_what, change, words) => {
+  await expect(checkOwn(change)).rejects.toMatchObject({
+    code: 'HAPROXY_REFUSED',
+    message: expect.stringMatching(words),
+  });
+});
+
+it("the refusal of another release than the user's is only passed on", async () => {
+  expect(await checkOwn((text) => text.trimEnd(), '1.8')).toMatchObject([
+    { why: expect.stringContaining('Missing LF') },
+  ]);
 });

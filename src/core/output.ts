@@ -4,7 +4,6 @@ import { finished } from 'node:stream/promises';
 import { EnvironmentError, messageOf } from './errors.js';
 import { escapeReordering } from './reordering.js';
 import { hideKnown } from './secrets/known.js';
-import { decodeLossless, encodeLossless } from './user-text.js';
 
 /** The one writer of all that may be published: the files below `--out`, and the messages of a command. */
 
@@ -26,10 +25,15 @@ export function write(file: string, text: string): Promise<void> {
   return orRefuse(file, () => writeFile(file, maskOutgoing(text)));
 }
 
+function maskBytes(bytes: Buffer): Buffer | string {
+  const masked = hideKnown(bytes.toString());
+  return masked === bytes.toString() ? bytes : masked;
+}
+
 /** Replaces a file atomically. Bytes, as those of a patch, keep their encoding. @throws EnvironmentError `REPORT_WRITE` */
 export async function writeWhole(path: string, text: string | Buffer): Promise<void> {
   const fresh = `${path}.${process.pid}`;
-  const masked = typeof text === 'string' ? maskOutgoing(text) : encodeLossless(hideKnown(decodeLossless(text)));
+  const masked = typeof text === 'string' ? maskOutgoing(text) : maskBytes(text);
   try {
     await orRefuse(path, () => writeFile(fresh, masked).then(() => rename(fresh, path)));
   } catch (error) {

@@ -1,12 +1,13 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
-import { diffLines, formatPatch, FILE_HEADERS_ONLY, structuredPatch } from 'diff';
+import { diffLines, formatPatch, FILE_HEADERS_ONLY, structuredPatch, type StructuredPatchHunk } from 'diff';
 import { isPlainServer } from '../../cluster/components/haproxy/plain-lines.js';
 import type { SourceFile } from '../../cluster/source/source.js';
-import { decodeLossless, withLatin1 } from '../../core/user-text.js';
+import { REPLACEMENT } from '../../core/user-text.js';
 import { generatorOf, type Generator } from './generators.js';
 
 interface File {
+  bytes: Buffer;
   before: string;
   lines: string[];
   newline: string;
@@ -38,7 +39,7 @@ const PLAIN_COMMENT =
 function isPlain(line: string): boolean {
   const [, setting = '', comment = ''] = /^([^#]*)(.*)$/s.exec(line.trimEnd()) ?? [];
   // Letters with accents count as ordinary ones, also in Latin-1.
-  const words = withLatin1(comment).replace(/[^\P{L}A-Za-z]/gu, 'a');
+  const words = comment.replaceAll(REPLACEMENT, 'a').replace(/[^\P{L}A-Za-z]/gu, 'a');
   return (
     (PLAIN_SETTING.test(setting) || isPlainServer(setting)) &&
     PLAIN_COMMENT.test(words.replace(/\b[A-Z](?=[a-z]*\b)/g, (one) => one.toLowerCase()))
@@ -104,19 +105,21 @@ export class PatchedFiles {
   private open(path: string): File | undefined {
     if (this.findRenderer(path)) return undefined;
     const key = this.texts ? path : realPathOf(path);
-    if (!this.files.has(key)) this.files.set(key, fileOf(this.texts ? this.texts.get(key) : readFile(key)));
+    if (!this.files.has(key)) this.files.set(key, fileOf(this.texts ? toBytes(this.texts.get(key)) : readFile(key)));
     return this.files.get(key);
   }
 
-  changed(): { path: string; before: string; after: string }[] {
+  changed(): { path: string; before: string; after: string; sizeBytes: number }[] {
     return [...this.files].flatMap(([path, file]) =>
-      file && textOf(file) !== file.before ? [{ path, before: file.before, after: textOf(file) }] : [],
+      file && textOf(file) !== file.before
+        ? [{ path, before: file.before, after: textOf(file), sizeBytes: file.bytes.length }]
+        : [],
     );
   }
 
   /**
    * A unified diff without context, whose paths are relative to `directory`; null if nothing has changed.
-   * That is `folder` if it holds all changed files. `encodeLossless` gives its lines the bytes that they have in the files.
+   * That is `folder` if it holds all changed files. Each character of `text` is one byte, as in Node's `latin1`.
    */
   toPatch(folder?: string): { text: string; directory: string } | null {
     const changed = this.changed();
@@ -133,10 +136,33 @@ export class PatchedFiles {
       const patch = structuredPatch(`a/${name}`, `b/${name}`, before, after, header, header, {
         context: 0,
       });
-      return formatPatch(patch, FILE_HEADERS_ONLY);
+      const own = this.files.get(path)?.bytes.toString('latin1').split('\n') ?? [];
+      const heading = formatPatch({ ...patch, hunks: [] }, FILE_HEADERS_ONLY);
+      const hunks = patch.hunks.map((hunk) => restoreBytes(hunk, own));
+      return toByteString(heading) + formatPatch({ ...patch, hunks }, FILE_HEADERS_ONLY).slice(heading.length);
     });
     return { text: parts.join(''), directory };
   }
+}
+
+const toByteString = (text: string): string => Buffer.from(text).toString('latin1');
+const toBytes = (text: string | undefined): Buffer | undefined => (text === undefined ? undefined : Buffer.from(text));
+
+/**
+ * Gives a hunk the bytes of the file, whose lines are `own`. Only a comment can have bytes that are not UTF-8, since
+ * a patch removes only plain lines, and a new line that keeps the comment keeps these.
+ */
+function restoreBytes(hunk: StructuredPatchHunk, own: readonly string[]): StructuredPatchHunk {
+  const removed = own.slice(hunk.oldStart - 1, hunk.oldStart - 1 + hunk.oldLines);
+  const comments = removed.flatMap((line) => /#[^\r]*/.exec(line)?.[0] ?? []);
+  const restoreComment = (comment: string): string => {
+    const index = comments.findIndex((one) => toByteString(Buffer.from(one, 'latin1').toString()) === comment);
+    return index < 0 ? comment : comments.splice(index, 1).join('');
+  };
+  const lines = hunk.lines.map((line) =>
+    line.startsWith('-') ? `-${removed.shift()}` : toByteString(line).replace(/#[^\r]*/, restoreComment),
+  );
+  return { ...hunk, lines };
 }
 
 /** `patch` refuses a symbolic link, so a patch names the file behind it. */
@@ -152,14 +178,15 @@ function textOf({ before, lines, newline }: File): string {
   return (before.startsWith(MARK) ? MARK : '') + lines.join(newline);
 }
 
-function readFile(path: string): string | undefined {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() ? decodeLossless(readFileSync(path)) : undefined;
+function readFile(path: string): Buffer | undefined {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path) : undefined;
 }
 
-/** Undefined for what no patch can change: a pipe, UTF-16, or mixed ends of lines. */
-function fileOf(before: string | undefined): File | undefined {
-  if (before === undefined) return undefined;
+/** Undefined for what no patch can change: a pipe, a NUL, or mixed ends of lines. */
+function fileOf(bytes: Buffer | undefined): File | undefined {
+  if (bytes === undefined) return undefined;
+  const before = bytes.toString();
   const newline = before.includes('\r\n') ? '\r\n' : '\n';
   const lines = before.replace(MARK, '').split(newline);
-  return lines.some((line) => /[\r\n\0]/.test(line)) ? undefined : { before, lines, newline };
+  return lines.some((line) => /[\r\n\0]/.test(line)) ? undefined : { bytes, before, lines, newline };
 }

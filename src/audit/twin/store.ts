@@ -5,7 +5,6 @@ import { parse, stringify } from 'yaml';
 import { storeRequest } from '../../commands/campaign/resume.js';
 import { packageVersion } from '../../core/paths.js';
 import { wallNow } from '../../core/clock.js';
-import { encodeLossless } from '../../core/user-text.js';
 import { UsageError, ChaosError } from '../../core/errors.js';
 import { writeWhole } from '../../core/output.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
@@ -141,8 +140,8 @@ export class AuditStore {
       'runbook.md': renderRunbook(result),
       [RUNBOOK_SCRIPT]: renderScript(result),
       [DRIFT_FILE]: result.runbook?.steps.some(({ commands }) => commands.length > 0) ? DRIFT_SCRIPT : null,
-      [`${this.command}.patch`]: patch === null ? null : encodeLossless(patch),
-      [RUNBOOK_PATCH]: runbookPatch === null ? null : encodeLossless(runbookPatch),
+      [`${this.command}.patch`]: patch === null ? null : Buffer.from(patch, 'latin1'),
+      [RUNBOOK_PATCH]: runbookPatch === null ? null : Buffer.from(runbookPatch, 'latin1'),
     };
     for (const [name, text] of Object.entries(files)) {
       if (text === null) rmSync(join(this.path, name), { force: true });

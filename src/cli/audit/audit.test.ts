@@ -65,6 +65,23 @@ describe('audit --static', () => {
     await expect(auditCommand(undefined, options)).rejects.toThrow('db1.yml:2:5: expected a patroni.yml in UTF-8');
   });
 
+  it('says in its result that HAProxy has not checked its file, where no engine answers', async () => {
+    const { options, read } = cluster();
+    await auditCommand(undefined, options);
+    expect(read('report.md')).toContain('HAProxy has not checked');
+  });
+
+  it('takes thousands of backends of other services', async () => {
+    const { options, read } = cluster();
+    const backends = Array.from(
+      { length: 2500 },
+      (_one, n) => `backend w${n}\n  server s 198.51.100.1:${10_000 + n}\n`,
+    );
+    writeFileSync(options.haproxy, readFileSync(options.haproxy, 'utf8') + backends.join(''));
+    await auditCommand(undefined, options);
+    expect(read('audit.json')).toContain('backend w19 and 2480 more');
+  });
+
   it('never says PASS', async () => {
     const { options, read } = cluster();
     const { stdout } = await auditCommand(undefined, { ...options, ...writeCluster(options.out) });

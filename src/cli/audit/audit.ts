@@ -27,6 +27,7 @@ import { printFileList } from './file-list.js';
 import { checkOutputs, listenerOf, endAudit } from './output.js';
 import { findSubstitutes } from '../../deployment/input/substitutes.js';
 import { provideReleases } from '../../deployment/input/provide-releases.js';
+import { checkOwnHaproxy } from '../../deployment/sources/check-own-haproxy.js';
 
 /** @throws UsageError for bad input; all later errors end with the page as far as it is known. */
 export async function auditCommand(url: string | undefined, given: AuditCommandOptions): Promise<CommandResult> {
@@ -47,6 +48,18 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
     { dsn: options.dsn, answersFile: options.answersFile, substitute, ...source, ...stack },
     (files) => printFileList(files, options.verbose),
   );
+  const unchecked =
+    input.imported && (await checkOwnHaproxy(input.imported, input.stack, usesEngine ? log : undefined));
+  for (const { file, why } of unchecked ?? []) {
+    log(why);
+    const change = {
+      at: 'not known',
+      was: file,
+      why: `assumed: HAProxy starts with it; ${why}`,
+      kind: 'premise',
+    } as const;
+    input.stack.changes = [...(input.stack.changes ?? []), change];
+  }
   const fitted = usesEngine ? await fittedToEngine(input) : input;
   const names = listUntestedParts(fitted).map(({ name }) => name);
   if (options.resume === undefined) kept.accepted = await readAcceptances(options, names);

@@ -42,7 +42,7 @@ export async function importCommand(url: string | undefined, given: ImportComman
   );
   const summary = summarizeConfig({ stack }, await resolveStack(stack), 'the stack file');
   const text = renderStack(imported, commandOf(rest, options));
-  await checkProxies(imported, stack, notify);
+  for (const note of await checkProxies(imported, stack, notify)) notify(note);
   if (options.output === undefined) {
     notify(summary);
     return { exitCode: ExitCode.pass, stdout: text };

@@ -41,8 +41,9 @@ export async function validateCommand({
     log: printMessage,
     check: async (imported, stack) => {
       const { checkProxies } = await import('../../deployment/sources/check-proxies.js');
-      const chosen = { suite: options.suite ?? stack.suite, versions: { ...stack.versions, ...options.versions } };
-      await checkProxies(imported, chosen, printMessage);
+      const { chooseReleases } = await import('../../deployment/sources/check-own-haproxy.js');
+      const notes = await checkProxies(imported, chooseReleases(stack, options), printMessage);
+      lines.push(...notes.map((note) => `warning: ${note}`));
     },
   });
   if (files.length === 0 && !choices.userStack)

@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/errors.js';
 import { nearestTo } from '../../core/nearest-path.js';
-import { readUserTextOrLatin1 } from '../../core/user-text.js';
+import { readProgramText } from '../../core/user-text.js';
 import { describeOtherSource } from './foreign-files.js';
 import { fillIn, type Variables } from './placeholders.js';
 import { locateLine, type SourceFile } from './source.js';
@@ -28,7 +28,7 @@ const MAX_LENGTH = 65_536;
 
 /** Reads a file as Compose, systemd and the shell write them. @throws UsageError `IMPORT_ENV_FILE` */
 export async function readEnvFile(path: string): Promise<EnvEntry[]> {
-  return parseEnvFile(await readUserTextOrLatin1(path, 'an env file'), path);
+  return parseEnvFile(await readProgramText(path, 'an env file'), path);
 }
 
 /** As `parseVariables`, for a text whose reader is unknown. */

@@ -1,14 +1,15 @@
 import { dirname, posix } from 'node:path';
-import { readUserTextOrLatin1 } from '../../core/user-text.js';
-import { compileGlob, findIncluded } from './includes.js';
+import { readProgramText } from '../../core/user-text.js';
+import { findIncluded } from './includes.js';
 import type { FileSystem, SourceFile } from './source.js';
+import { matchesName } from '../../core/glob.js';
 
 /** The files of this machine. Each is read once, so that the check of a fix sees what the audit has seen. */
 export function openLocalFiles(): FileSystem {
   const found = new Map<string, Promise<SourceFile[]>>();
   const read = async (pattern: string, folder: string): Promise<SourceFile[]> => {
     const paths = await findIncluded(pattern, folder);
-    return Promise.all(paths.map(async (path) => ({ path, text: await readUserTextOrLatin1(path, 'a file') })));
+    return Promise.all(paths.map(async (path) => ({ path, text: await readProgramText(path, 'a file') })));
   };
   return {
     find: (pattern, { path }) => {
@@ -26,7 +27,7 @@ export function openDeployedFiles(files: readonly SourceFile[]): FileSystem {
     find: (pattern, from) => {
       const { dir, base } = posix.parse(posix.resolve(from.deployedAt ?? '/', '..', pattern));
       const matches = ({ deployedAt = '' }: SourceFile): boolean =>
-        posix.dirname(deployedAt) === dir && compileGlob(base).test(posix.basename(deployedAt));
+        posix.dirname(deployedAt) === dir && matchesName(posix.basename(deployedAt), base);
       return Promise.resolve(
         files.filter(matches).toSorted((a, b) => (`${a.deployedAt}` < `${b.deployedAt}` ? -1 : 1)),
       );

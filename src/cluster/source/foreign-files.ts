@@ -30,7 +30,7 @@ const OTHER_SOURCES: readonly [sign: RegExp, kind: string, hint: string][] = [
     'Give it as --etcd FILE.',
   ],
   [/^(trigger-key|dcs-endpoints):/m, "vip-manager's file", 'Give it as --vip-manager FILE.'],
-  [/^\s*vrrp_instance\s/m, 'a keepalived.conf', 'Give it as --keepalived FILE.'],
+  [/^[ \t]*vrrp_instance\s/m, 'a keepalived.conf', 'Give it as --keepalived FILE.'],
 ];
 
 /** What a text is and which option takes it, if it is such a file or a patroni.yml. */

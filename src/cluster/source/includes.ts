@@ -4,6 +4,7 @@ import { UsageError } from '../../core/errors.js';
 import type { FileLine } from '../../core/user-text.js';
 import { refuseStatements } from './placeholders.js';
 import { splitLines, type FileSystem, type SourceFile } from './source.js';
+import { matchesName } from '../../core/glob.js';
 
 /** How a kind of file includes others. */
 interface IncludeSyntax {
@@ -77,18 +78,10 @@ export async function findIncluded(written: string, folder: string): Promise<str
 }
 
 async function filesMatching(pattern: string): Promise<string[]> {
-  const matches = compileGlob(basename(pattern));
   const names = await readdir(dirname(pattern)).catch(() => []);
-  const paths = names.filter((name) => matches.test(name)).map((name) => join(dirname(pattern), name));
+  const paths = names
+    .filter((name) => matchesName(name, basename(pattern)))
+    .map((name) => join(dirname(pattern), name));
   const stats = await Promise.all(paths.map((path) => stat(path).catch(() => undefined)));
   return paths.filter((_path, index) => stats[index]?.isFile()).toSorted();
-}
-
-/** Returns a pattern for the file names that a glob matches. */
-export function compileGlob(glob: string): RegExp {
-  const source = glob
-    .replaceAll(/\[(?:\w|0-\d|1-[1-9]|a-[a-z])+\]|[^\w*?]/g, (found) => (found.length > 1 ? found : `\\${found}`))
-    .replaceAll('?', '.')
-    .replaceAll(/\*+/g, '.*');
-  return new RegExp(`^${source.startsWith('.') ? '(?!\\.)' : ''}${source}$`);
 }

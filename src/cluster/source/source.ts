@@ -15,6 +15,8 @@ export interface SourceFile {
   /** Its name in messages and patches. For a rendered text, that is the path of its template. */
   path: string;
   text: string;
+  /** As they were read, for the program's own check. No edit changes them. */
+  bytes?: Buffer | undefined;
   /** Its path on its host, where a source tells that. */
   deployedAt?: string | undefined;
   /** The origin of each line, if `text` is not simply the content of `path`. */

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { messageOf, UsageError } from '../errors.js';
 import { didYouMean } from '../nearest.js';
 import { badSetting, checkedValue, isKeyword, KEYWORDS, type Environment, type LibpqParameters } from './keywords.js';
+import { REPLACEMENT } from '../user-text.js';
 
 const MAX_MIB = 4;
 /** Where the libpq of Debian and that of the RPMs look for pg_service.conf. */
@@ -20,9 +21,7 @@ export function readLibpqFile(path: string, code = 'CONNECTION_SETTING'): string
     if (!stats.isFile() || stats.size > MAX_MIB * 2 ** 20) {
       throw new Error(`expected a plain file of at most ${MAX_MIB} MiB`);
     }
-    const text = new TextDecoder().decode(readFileSync(path));
-    if (text.includes('\0')) throw new Error('expected text in UTF-8');
-    return text.replace(/\r\n?/g, '\n');
+    return new TextDecoder().decode(readFileSync(path)).replace(/\r\n?/g, '\n');
   } catch (cause) {
     throw new UsageError(`cannot read ${path}: ${messageOf(cause)}`, { code, cause });
   }
@@ -54,6 +53,7 @@ function serviceIn(path: string, name: string): LibpqParameters | null {
       if (keyword === 'service') throw badSetting(`${where}: a service cannot name another service`);
       if (!isKeyword(keyword))
         throw badSetting(`${where}: expected a parameter of libpq${didYouMean(keyword, KEYWORDS)}`);
+      refuseGarbled(value, where);
       // Unlike in a connection string, the first one holds.
       found[keyword] ??= checkedValue(keyword, value, where);
     }
@@ -69,10 +69,17 @@ export function passwordInFile(path: string, wanted: readonly string[]): string 
     process.emitWarning(`the password file is not used, since others have access to it: chmod 600 ${path}`);
     return undefined;
   }
-  for (const line of readLibpqFile(path).split('\n')) {
+  for (const [number, line] of readLibpqFile(path).split('\n').entries()) {
     const fields = [...line.matchAll(/((?:\\.?|[^:\\])*)(?::|$)/gs)].map(([, field = '']) => field);
     const text = (index: number) => fields[index]?.replace(/\\(.)/gs, '$1');
-    if (wanted.every((value, index) => fields[index] === '*' || text(index) === value)) return text(4) || undefined;
+    if (!wanted.every((value, index) => fields[index] === '*' || text(index) === value)) continue;
+    refuseGarbled(text(4) ?? '', `${path}:${number + 1}:1`);
+    return text(4) || undefined;
   }
   return undefined;
+}
+
+/** Our driver sends only UTF-8, so it would send another value than libpq does. Comments may have any bytes. */
+function refuseGarbled(value: string, where: string): void {
+  if (value.includes(REPLACEMENT)) throw badSetting(`${where}: expected a value in UTF-8, got another encoding`);
 }

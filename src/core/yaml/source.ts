@@ -2,6 +2,7 @@ import { isAlias, isMap, isScalar, isSeq, type LineCounter, type Document, type 
 import { firstLine, messageOf, UsageError } from '../errors.js';
 import { excessOfValue } from './limits.js';
 import { parseText } from './parse.js';
+import { findTrapNear } from './traps.js';
 
 export type Path = readonly (string | number)[];
 
@@ -117,7 +118,12 @@ export class YamlSource {
       case 'MULTIPLE_DOCS':
         return { ...place, message: 'expected one YAML document, got another one' };
       default:
-        return { ...place, message: `expected valid YAML, got: ${firstLine(error.message)}` };
+        return (
+          findTrapNear(this.text, place.line) ?? {
+            ...place,
+            message: `expected valid YAML, got: ${firstLine(error.message)}`,
+          }
+        );
     }
   }
 }

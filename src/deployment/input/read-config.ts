@@ -13,13 +13,14 @@ import { addSteps } from './config-steps.js';
 import type { Input, Stack } from './input.js';
 import { listPlaces } from './list-places.js';
 import { findSubstitutes, type Provide } from './substitutes.js';
+import { checkOwnHaproxy, chooseReleases } from '../sources/check-own-haproxy.js';
 
 export interface ReadOptions {
   /** The command's other options, which may choose the releases. */
   chosen: Chosen;
   provide: Provide;
   log: (line: string) => void;
-  /** A further check of the import, which may refuse it. */
+  /** Checks the import, and may refuse it. By default, HAProxy checks the user's files. */
   check?: ((imported: ImportedStack, stack: Stack) => Promise<void>) | undefined;
 }
 
@@ -52,7 +53,10 @@ export async function readConfig(
   const { imported, stack } = await importCluster({ ...given, ...sources }, options).catch((error: unknown) => {
     throw addSteps(error, given);
   });
-  await options.check?.(imported, stack);
+  if (options.check) await options.check(imported, stack);
+  else
+    for (const { why } of await checkOwnHaproxy(imported, chooseReleases(stack, options.chosen), options.log))
+      options.log(why);
   const file = paths.map((path) => (/^[./]+$/.test(path) ? `${basename(resolve(path))}/` : path)).join(', ');
   const places = listPlaces(imported, stack);
   return { stack: { ...stack, file, places }, imported, running: imported.running, answersFile: given.answersFile };

@@ -9,16 +9,19 @@ import { shortPlace } from '../programs/haproxy/files.js';
 import { findInstances } from '../programs/haproxy/load.js';
 import { checkHaproxy } from './check-haproxy.js';
 import type { ImportedStack } from './import-stack.js';
+import { checkOwnHaproxy } from './check-own-haproxy.js';
 
 /**
- * Has the twin's HAProxy check each file of an import. Without an engine, a file is checked when its stack comes up.
- * @throws as checkHaproxy and stackImages
+ * Has HAProxy check the user's own files of an import, and then those of the twin. Returns what it could not check.
+ * @throws as checkOwnHaproxy, checkHaproxy and stackImages
  */
 export async function checkProxies(
   imported: ImportedStack,
   stack: WrittenPackages,
   log: (line: string) => void,
-): Promise<void> {
+): Promise<string[]> {
+  const unchecked = await checkOwnHaproxy(imported, stack, log);
+  const notes = unchecked.map(({ why }) => why);
   const proxies = findInstances(imported.deployment.haproxy).flatMap(({ config }) => config.placed ?? []);
   // The twin's other programs play no part in this check, and their images take minutes to build.
   const all = packagesOf(stack);
@@ -30,10 +33,12 @@ export async function checkProxies(
     try {
       engine = await connectEngine();
     } catch (error) {
-      log(`HAProxy has not checked ${file}, since there is no Docker engine: ${messageOf(error)}`);
+      if (!unchecked.some((one) => one.file === file))
+        notes.push(`HAProxy has not checked ${file}, since there is no Docker engine: ${messageOf(error)}`);
       continue;
     }
     const images = await stackImages(engine, { composeFiles: [], packages }, { targets: ['haproxy'], log });
     await checkHaproxy(engine, images.names.haproxy, text, { file, places });
   }
+  return notes;
 }

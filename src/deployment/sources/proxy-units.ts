@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { Launch } from '../../cluster/source/source.js';
 import { parseUnit, readRestart } from '../systemd-unit.js';
 import { nearestTo } from '../../core/nearest-path.js';
-import { readUserTextOrLatin1 } from '../../core/user-text.js';
+import { readProgramText } from '../../core/user-text.js';
 
 export type ProxyProgram = 'haproxy' | 'pgbouncer';
 
@@ -13,9 +13,7 @@ export function findUnitProxy(text: string): ProxyProgram | undefined {
 
 /** Gives each launch of loose files what its program's units say that lie nearest to it. All of those must agree. */
 export async function applyProxyUnits(launches: readonly Launch[], paths: readonly string[]): Promise<Launch[]> {
-  const units = await Promise.all(
-    paths.map(async (path) => ({ path, text: await readUserTextOrLatin1(path, 'a unit') })),
-  );
+  const units = await Promise.all(paths.map(async (path) => ({ path, text: await readProgramText(path, 'a unit') })));
   return Promise.all(
     launches.map(async (launch) => {
       const own = units.filter(({ text }) => findUnitProxy(text) === launch.program);

@@ -4,7 +4,7 @@ import { asChaosError, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
 import { parseSize } from '../../core/size.js';
 import { timeout } from '../../core/timeouts.js';
-import { readUserTextOrLatin1 } from '../../core/user-text.js';
+import { readProgramText } from '../../core/user-text.js';
 import { sleep, waitFor, type Seen } from '../../core/wait.js';
 import { openOutput, type OutputStream } from '../../core/output.js';
 import { maskPrinted } from '../../core/secrets/printed.js';
@@ -81,7 +81,7 @@ export class BackgroundLoad {
     for (const [index, { name, weight, isBuiltIn }] of scripts.map(parseScript).entries()) {
       options.push(isBuiltIn ? `--builtin=${name}${weight}` : `--file=script ${index}${weight}`);
       if (isBuiltIn) continue;
-      const stdin = Readable.from([await readUserTextOrLatin1(name, 'a pgbench script')]);
+      const stdin = Readable.from([await readProgramText(name, 'a pgbench script')]);
       const limits = { signal: this.signal, timeoutMs: timeout('engineAnswer') };
       await container.run(node, ['tee', `script ${index}`], { stdin, ...limits });
     }

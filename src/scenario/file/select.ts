@@ -3,6 +3,7 @@ import { didYouMean } from '../../core/nearest.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { isInCatalogue, loadScenarios, scenarioNames } from './find.js';
 import { suggestScenarios } from './suggest.js';
+import { matchesWord } from '../../core/glob.js';
 
 export interface Selection {
   /** Names or files, as given. */
@@ -70,9 +71,7 @@ export function matching(names: readonly string[], only: string | undefined, ref
 
 /** Names that match one pattern; `*` stands for any characters. */
 function matchingOne(names: readonly string[], only: string, refuse: typeof noScenario): string[] {
-  const parts = only.split('*').map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
-  const pattern = new RegExp(`^${parts.join('.*')}$`);
-  const found = names.filter((name) => pattern.test(name));
+  const found = names.filter((name) => matchesWord(name, only));
   if (found.length > 0) return found;
   throw refuse(only, names);
 }

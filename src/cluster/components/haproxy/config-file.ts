@@ -88,8 +88,10 @@ function parseSections(text: string): ConfigSection[] {
  * The `defaults` that a section inherits, the strongest last: the one that it names, or the last one before it. A
  * `defaults` inherits only from one that it names.
  */
+const listDefaults = cacheByFile((all: readonly ConfigSection[]) => all.filter(({ kind }) => kind === 'defaults'));
+
 function defaultsOf(sections: readonly ConfigSection[], section: ConfigSection): ConfigSection[] {
-  const before = sections.slice(0, sections.indexOf(section)).filter(({ kind }) => kind === 'defaults');
+  const before = listDefaults(sections).filter(({ number }) => number < section.number);
   const { from, kind } = section;
   const last = kind === 'defaults' ? undefined : before.at(-1);
   const found = from === undefined ? last : before.findLast(({ name }) => name === from);
@@ -107,7 +109,8 @@ export function scopeOfCheck(
   all: readonly ConfigSection[],
   options: readonly string[],
 ): ConfigSection[] {
-  const named = all.find(({ kind, name }) => kind === 'healthcheck' && name === after(options, 'healthcheck'));
+  const wanted = after(options, 'healthcheck');
+  const named = wanted !== undefined && all.find(({ kind, name }) => kind === 'healthcheck' && name === wanted);
   return named ? [named] : scopeOf(section, all);
 }
 

@@ -60,8 +60,13 @@ export function isSameNode(one: Server, other: Server): boolean {
 
 /** The section of that name that can have servers. */
 export function backendNamed(name: string | undefined, all: readonly ConfigSection[]): ConfigSection | undefined {
-  return all.find((one) => one.name === name && (one.kind === 'backend' || one.kind === 'listen'));
+  return indexBackends(all).get(name);
 }
+
+const indexBackends = cacheByFile((all: readonly ConfigSection[]) => {
+  const backends = all.filter(({ kind }) => kind === 'backend' || kind === 'listen');
+  return new Map<string | undefined, ConfigSection>(backends.toReversed().map((one) => [one.name, one]));
+});
 
 /** The section whose checks decide for these servers: the one that they `track`, or their own. */
 export function checkedBy(section: ConfigSection, all: readonly ConfigSection[]): ConfigSection {

@@ -9,7 +9,7 @@ import { isFlagOn, listValues } from '../../../cluster/components/consul/command
 
 /** Consul reads HCL 1, of which JSON is nearly a subset: `:` stands for `=`, and commas are optional. */
 
-const TOKEN = /\s+|(?:#|\/\/).*|\/\*[^]*?\*\/|(<<-?(\w+)\r?\n[^]*?^\s*\2\s*$|"(?:\\.|[^"\\])*"|[\w.+-]+|[^])/gm;
+const TOKEN = /\s+|(?:#|\/\/).*|\/\*[^]*?\*\/|(<<-?(\w+)\r?\n[^]*?^[ \t]*\2\s*$|"(?:\\.|[^"\\])*"|[\w.+-]+|[^])/gm;
 const PUNCTUATION = /^[^\w"]$/;
 
 /** Autopilot removes no failed server if fewer than `MinQuorum` would remain. */

@@ -1,4 +1,4 @@
-import { readUserText, readUserTextOrLatin1 } from '../../../core/user-text.js';
+import { readUserText, readProgramText, REPLACEMENT } from '../../../core/user-text.js';
 import { findHostEnv, type EnvEntry } from '../../../cluster/source/env-file.js';
 import type { LooseFiles } from '../../program-kind.js';
 import type { Launch, SourceFile } from '../../../cluster/source/source.js';
@@ -13,14 +13,14 @@ import { placeOf, sortFiles } from './source.js';
  */
 export async function collectEtcd({ paths, envFiles, fileSystem, findings }: LooseFiles): Promise<Launch[]> {
   const all: SourceFile[] = [];
-  for (const path of new Set(paths.flat())) all.push({ path, text: await readUserTextOrLatin1(path, "etcd's file") });
+  for (const path of new Set(paths.flat())) all.push({ path, text: await readProgramText(path, "etcd's file") });
   const { units, variables, yaml } = sortFiles(all);
   // Unlike systemd, etcd refuses a file that is not UTF-8.
-  for (const { path, text } of yaml) if (/[\x80-\xff]/.test(text)) await readUserText(path, "etcd's file");
+  for (const { path, text } of yaml) if (text.includes(REPLACEMENT)) await readUserText(path, "etcd's file");
   const launch = (files: SourceFile[], env: EnvEntry[]): Launch => ({ program: 'etcd', files, env, fileSystem });
   const inEnv = splitMembers(envFiles);
   const takesEnv =
-    all.length === 0 || (all.length === units.length && units.some(({ text }) => /^\s*EnvironmentFile/m.test(text)));
+    all.length === 0 || (all.length === units.length && units.some(({ text }) => /^[ \t]*EnvironmentFile/m.test(text)));
   for (const { name, file, line } of new Set(takesEnv ? [] : inEnv.flat()))
     if (!all.some(({ text }) => new RegExp(`[$ {]${name}\\b`).test(text)))
       findings.changes.push({

@@ -2,7 +2,7 @@ import { readdir, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf, UsageError } from '../../../core/errors.js';
 import { nearestTo } from '../../../core/nearest-path.js';
-import { readUserTextOrLatin1 } from '../../../core/user-text.js';
+import { readProgramFile } from '../../../core/user-text.js';
 import { envFilesOfHosts } from '../../../cluster/source/env-file.js';
 import type { LooseFiles } from '../../program-kind.js';
 import type { Launch, SourceFile } from '../../../cluster/source/source.js';
@@ -76,7 +76,7 @@ async function readParts(paths: readonly string[]): Promise<(SourceFile & { file
     for (const file of await listFiles(path)) {
       // A pipe has no real path.
       const key = await realpath(file.path).catch(() => file.path);
-      if (!seen.has(key)) files.push({ ...file, text: await readUserTextOrLatin1(file.path, 'a haproxy.cfg') });
+      if (!seen.has(key)) files.push({ ...file, ...(await readProgramFile(file.path, 'a haproxy.cfg')) });
       seen.add(key);
     }
     parts.push(files);

@@ -39,6 +39,7 @@ const UNKNOWN_VALUE: Reason = {
   option: '--ssh HOST',
 };
 const OF_CHECK = /^(option \S*(chk|-check)|(http|tcp)-check)( |$)/;
+const MOST_OTHER_SERVICES = 20;
 const INDENT = '    ';
 
 /**
@@ -48,12 +49,11 @@ const INDENT = '    ';
 export const rewriteHaproxy = cacheByFile((context: PlacedProxy): RewrittenHaproxy => {
   const { source } = context;
   const before = source.lines.slice(0, (source.sections[0]?.number ?? 1) - 1).flatMap(outsideSections);
+  const used = [source.write, source.read].map((one) => listSections(one, source.sections));
   const all = [
     ...before,
     ...source.sections.flatMap((section) => {
-      const [isOfWrites, isOfReads] = [source.write, source.read].map((one) =>
-        listSections(one, source.sections).includes(section),
-      );
+      const [isOfWrites, isOfReads] = used.map((sections) => sections.includes(section));
       const part = isOfWrites || /^(global|program)$/.test(section.kind) ? 'way' : isOfReads ? 'reads' : undefined;
       return rewriteSection({ ...context, section }).map((line) => limitEffect(dropUnknown(line, source), part));
     }),
@@ -64,11 +64,21 @@ export const rewriteHaproxy = cacheByFile((context: PlacedProxy): RewrittenHapro
   return {
     text: kept.map(({ text }) => `${text}\n`).join(''),
     lineNumbers: kept.map(({ number }) => number),
-    changes: all.flatMap(({ number, changes }) =>
+    changes: foldOtherServices(all).flatMap(({ number, changes }) =>
       changes.map((change) => ({ at: shortPlace(source, number), ...change })),
     ),
   };
 });
+
+/** A shared HAProxy can have thousands of sections for other services. The last one that is named counts the rest. */
+function foldOtherServices(lines: readonly NumberedLine[]): NumberedLine[] {
+  const others = lines.filter(({ changes }) => changes[0]?.why === OTHER_SERVICE.why);
+  const [last, ...folded] = others.slice(MOST_OTHER_SERVICES - 1);
+  if (!last || folded.length === 0) return [...lines];
+  const changes = last.changes.map((change) => ({ ...change, was: `${change.was} and ${folded.length} more` }));
+  const hidden = new Set(folded);
+  return lines.filter((line) => !hidden.has(line)).map((line) => (line === last ? { ...last, changes } : line));
+}
 
 /** A difference affects only the sessions that pass its section. */
 function limitEffect(line: NumberedLine, part: Change['affects']): NumberedLine {

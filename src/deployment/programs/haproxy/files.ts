@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { sectionsOf, tokensOf } from '../../../cluster/components/haproxy/config-file.js';
+import { cacheByFile, sectionsOf, tokensOf } from '../../../cluster/components/haproxy/config-file.js';
 import { UsageError } from '../../../core/errors.js';
 import { locateLine, type SourceFile } from '../../../cluster/source/source.js';
 
@@ -22,11 +22,13 @@ export function joinedText({ files }: HaproxyFiles): string {
   return files.map(({ text }) => text).join('\n');
 }
 
+const countLines = cacheByFile(({ text }: HaproxyText): number => text.split('\n').length);
+
 /** The file that has a line of the joined text, and the line's number there. */
 export function fileLineOf({ files }: HaproxyFiles, number: number): { path: string; line: number } {
   let line = number;
   for (const file of files) {
-    const count = file.text.split('\n').length;
+    const count = countLines(file);
     if (line <= count || file === files.at(-1)) return locateLine(file, line);
     line -= count;
   }
@@ -55,6 +57,7 @@ export function refuseMisfits(source: HaproxyFiles, lines: readonly string[]): v
   const sections = sectionsOf(lines.join('\n'));
   const owners = source.files.flatMap(({ text }, index) => text.split('\n').map(() => index));
   const fileOf = ({ number }: { number: number }): number | undefined => owners[number - 1];
+  const firsts = new Map(sections.toReversed().map((one) => [`${one.kind} ${one.name}`, one]));
   for (const section of sections) {
     const { kind, name, number } = section;
     const stray = section.lines.find((line) => fileOf(line) !== fileOf(section) && !line.words[0]?.startsWith('.'));
@@ -65,7 +68,7 @@ export function refuseMisfits(source: HaproxyFiles, lines: readonly string[]): v
         hint: 'HAProxy does not continue a section in the next file.',
       });
     }
-    const first = sections.find((one) => one.kind === kind && one.name === name) ?? section;
+    const first = firsts.get(`${kind} ${name}`) ?? section;
     if (!/^(listen|frontend|backend)$/.test(kind) || fileOf(first) === fileOf(section)) continue;
     const twice = `expected one ${kind} ${name}, got a second; the first is at ${exactPlace(source, first.number)}`;
     throw new UsageError(`${exactPlace(source, number)}:1: ${twice}`, {

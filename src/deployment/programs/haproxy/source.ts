@@ -166,7 +166,7 @@ function refuseWithoutLeader(source: Lines & Pick<HaproxySource, 'sections'>): n
   if (mode?.words[1] === 'http')
     throw refusalAt(source, mode.number, 'mode http', {
       expected: 'mode tcp',
-      hint: 'PostgreSQL does not speak HTTP.',
+      hint: `PostgreSQL does not speak HTTP. ${describeModeFix(source.sections)}`,
     });
   const asking = source.sections.find((one) => acceptsLeaderOnly(checkIn([one]) ?? ''));
   if (asking && !back)
@@ -184,6 +184,21 @@ function refuseWithoutLeader(source: Lines & Pick<HaproxySource, 'sections'>): n
   }
   const more = 'If HAProxy reads more files, such as a folder conf.d, give --haproxy once for each.';
   throw refusalAt(source, back?.number ?? 1, 'none', { expected, hint: `${hint} ${more}` });
+}
+
+/** A `mode` in `defaults` stays, since other sections may need it. */
+function describeModeFix(sections: readonly ConfigSection[]): string {
+  const { front, back } = intendedListeners(sections, [])?.write ?? {};
+  const steps = [...new Set([front, back])].flatMap((section) => {
+    const modes = section ? scopeOf(section, sections).flatMap(({ lines }) => lines) : [];
+    const mode = modes.findLast(({ words }) => words[0] === 'mode');
+    if (!section || mode?.words[1] !== 'http') return [];
+    const name = `\`${section.kind} ${section.name}\``;
+    return section.lines.includes(mode)
+      ? `change \`mode http\` to \`mode tcp\` in ${name}`
+      : `add the line \`mode tcp\` to ${name}`;
+  });
+  return `To fix it, ${steps.join(', and ')}. The health check stays one over HTTP.`;
 }
 
 function refuseTwoClusters(source: Pick<HaproxySource, 'files' | 'sections'>): void {

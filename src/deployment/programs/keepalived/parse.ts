@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { UsageError } from '../../../core/errors.js';
-import { readUserTextOrLatin1, type FileLine } from '../../../core/user-text.js';
+import { readProgramText, type FileLine } from '../../../core/user-text.js';
 import { envFilesOfHosts, variablesOf } from '../../../cluster/source/env-file.js';
 import { expandIncludes, type IncludedLine } from '../../../cluster/source/includes.js';
 import { fillIn, type Variables } from '../../../cluster/source/placeholders.js';
@@ -37,7 +37,7 @@ export const LONGEST_SCRIPT = 8192;
 /** Returns a launch for each file, or for each host that a single file has lines for. @throws UsageError */
 export async function collectKeepalived({ paths, envFiles, fileSystem }: LooseFiles): Promise<Launch[]> {
   const given = await Promise.all(
-    paths.flat().map(async (path) => ({ path, text: await readUserTextOrLatin1(path, 'a keepalived.conf') })),
+    paths.flat().map(async (path) => ({ path, text: await readProgramText(path, 'a keepalived.conf') })),
   );
   const roots = await expandRoots(given, fileSystem);
   const byHost = envFilesOfHosts(

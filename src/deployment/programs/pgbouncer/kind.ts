@@ -3,7 +3,7 @@ import { collectPgbouncer } from './source.js';
 import { translatePgbouncer } from './translate.js';
 import { INI, hasForm } from '../../file-forms.js';
 
-const PGBOUNCER_SECTION = /^\s*(\[(pgbouncer|databases)\]|%include\s)/im;
+const PGBOUNCER_SECTION = /^[ \t]*(\[(pgbouncer|databases)\]|%include\s)/im;
 const PGBOUNCER_LINE = /^[ \t]*((listen_(port|addr)|pool_mode|auth_\w+|max_client_conn)\s*=|%include\s)/im;
 
 export const PGBOUNCER_KIND: ProgramKind = {

@@ -1,6 +1,6 @@
 import { basename, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors.js';
-import { readUserTextOrLatin1, type FileLine } from '../../../core/user-text.js';
+import { readProgramText, type FileLine } from '../../../core/user-text.js';
 import { findHostEnv, variablesOf } from '../../../cluster/source/env-file.js';
 import { expandIncludes } from '../../../cluster/source/includes.js';
 import type { SourceLine } from '../../../cluster/source/origin.js';
@@ -31,7 +31,7 @@ const INCLUDES = { code, include: /^[ \t]*%include[ \t]+(.*\S)/ };
 export async function collectPgbouncer({ paths, envFiles, fileSystem }: LooseFiles): Promise<Launch[]> {
   const [files, included] = [[] as SourceFile[], new Set<string>()];
   for (const path of new Set(paths.flat())) {
-    const file = { path, text: await readUserTextOrLatin1(path, 'a pgbouncer.ini', { keepsMark: true }) };
+    const file = { path, text: await readProgramText(path, 'a pgbouncer.ini', { keepsMark: true }) };
     files.push(file);
     for (const line of await expandIncludes(file, fileSystem, INCLUDES))
       if (line.file !== file) included.add(resolve(line.path));

@@ -66,7 +66,7 @@ export async function parseVipManager(launch: Launch): Promise<ParsedVipManager>
   };
   const unit = parseUnit(launch.files.filter(({ text }) => isUnit(text)));
   const files = launch.files.filter(({ text }) => !isUnit(text)).map(fill);
-  const envFiles = files.filter(({ text }) => /^\s*(export\s+)?VIP_\w+=/m.test(text));
+  const envFiles = files.filter(({ text }) => /^[ \t]*(export\s+)?VIP_\w+=/m.test(text));
   const variables =
     envFiles.length > 0
       ? envFiles.flatMap((file) => parseVariables(file))

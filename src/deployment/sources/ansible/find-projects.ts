@@ -11,7 +11,7 @@ import { GAP_CAUSES, INVALID, type Plan, type Rendering } from './rendering.js';
 
 const PLAYBOOK = /^ {0,4}(- +\{? *| +)(hosts: *\S|(ansible\.builtin\.)?import_playbook:)|^[- ] hosts:/m;
 const WRITING_TASK = /^[ -]+(\{.*)?(ansible\.\w+\.)?(template|copy|blockinfile):[^]*\b(dest|path)[:=]/m;
-const NODE_FILE = /^\s*restapi:|PATRONI_SCOPE|^\s*loop_wait:[^]*data_dir:/m;
+const NODE_FILE = /^[ \t]*restapi:|PATRONI_SCOPE|^[ \t]*loop_wait:[^]*data_dir:/m;
 const FROM_HOSTS = 'read the hosts with --ssh HOSTS.';
 
 /** Returns each cluster that a repository's playbooks set up. @throws as `DeploymentTool` */

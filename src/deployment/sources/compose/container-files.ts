@@ -1,7 +1,7 @@
 import { join, posix } from 'node:path';
-import { compileGlob } from '../../../cluster/source/includes.js';
+import { matchesName } from '../../../core/glob.js';
 import type { FileSystem, SourceFile } from '../../../cluster/source/source.js';
-import { readUserTextOrLatin1 } from '../../../core/user-text.js';
+import { readProgramFile } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';
 import type { Boundary } from './boundary.js';
 
@@ -24,7 +24,7 @@ export class ContainerFiles implements FileSystem {
     private readonly boundary: Boundary,
   ) {}
 
-  /** @throws as readUserTextOrLatin1 */
+  /** @throws as readProgramFile */
   async read(deployedAt: string): Promise<SourceFile | undefined> {
     for (const { target, source, isCopy } of this.mounts.toReversed()) {
       const below = posix.relative(target, deployedAt);
@@ -35,7 +35,7 @@ export class ContainerFiles implements FileSystem {
         this.withheld.push(deployedAt);
         return undefined;
       }
-      if (isFile(path)) return { path, deployedAt, text: await readUserTextOrLatin1(path, 'a configuration') };
+      if (isFile(path)) return { path, deployedAt, ...(await readProgramFile(path, 'a configuration')) };
       if (!isCopy) return undefined;
     }
     return undefined;
@@ -57,6 +57,6 @@ export class ContainerFiles implements FileSystem {
 
   readonly find: FileSystem['find'] = (pattern, from) => {
     const { dir, base } = posix.parse(posix.resolve(from.deployedAt ?? '/', '..', pattern));
-    return this.readAll(this.list(dir).filter((path) => compileGlob(base).test(posix.basename(path))));
+    return this.readAll(this.list(dir).filter((path) => matchesName(posix.basename(path), base)));
   };
 }

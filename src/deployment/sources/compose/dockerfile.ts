@@ -1,7 +1,7 @@
 import { basename, dirname, join, posix } from 'node:path';
 import type { EnvEntry } from '../../../cluster/source/env-file.js';
-import { compileGlob } from '../../../cluster/source/includes.js';
-import { readUserTextOrLatin1, type FileLine } from '../../../core/user-text.js';
+import { matchesName } from '../../../core/glob.js';
+import { readProgramText, type FileLine } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';
 import type { Boundary } from './boundary.js';
 import type { Mount } from './container-files.js';
@@ -35,7 +35,7 @@ export async function readImage({ context, boundary, config, inlineDockerfile }:
   const [stages, args] = [new Map<string, Image>(), new Map<string, string | undefined>()];
   const lookUp = (key: string): string | undefined =>
     image.env.findLast((one) => one.name === key)?.value ?? args.get(key);
-  const file = inlineDockerfile ?? { path, line: 1, text: await readUserTextOrLatin1(path, 'a Dockerfile') };
+  const file = inlineDockerfile ?? { path, line: 1, text: await readProgramText(path, 'a Dockerfile') };
   for (const { keyword, ...rest } of splitInstructions(file)) {
     const list = parseList(rest.text);
     // The keyword stands in for a command's name, so that no argument is taken for a word of the shell's grammar.
@@ -94,7 +94,7 @@ function listCopies(words: readonly string[], context: string, folder: string, b
     if (!/[*?]/.test(word)) return path;
     return boundary
       .list(dirname(path))
-      .flatMap((name) => (compileGlob(basename(path)).test(name) ? join(dirname(path), name) : []));
+      .flatMap((name) => (matchesName(name, basename(path)) ? join(dirname(path), name) : []));
   });
   // Without a final slash, only the base image knows whether the target is a folder.
   return sources.flatMap((source) => [

@@ -6,7 +6,7 @@ import type { SourceLine } from '../../../cluster/source/origin.js';
 import { fillIn } from '../../../cluster/source/placeholders.js';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
-import { readUserTextOrLatin1 } from '../../../core/user-text.js';
+import { readProgramText } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';
 import { OUTSIDE, type Boundary } from './boundary.js';
 import { mayPassWatchdog } from './devices.js';
@@ -227,7 +227,7 @@ export class ProjectCopy {
   }
 
   private async read(path: string, what: string): Promise<string> {
-    if (!this.boundary.excludes(path)) return readUserTextOrLatin1(path, what);
+    if (!this.boundary.excludes(path)) return readProgramText(path, what);
     throw new UsageError(`${path}:1:1: expected ${what} of the repository, got one from outside it`, NOT_WITHIN);
   }
 

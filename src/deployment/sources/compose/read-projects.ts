@@ -3,7 +3,7 @@ import { variablesOf } from '../../../cluster/source/env-file.js';
 import type { Change } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
-import { readUserTextOrLatin1 } from '../../../core/user-text.js';
+import { readProgramText } from '../../../core/user-text.js';
 import { DEFAULT_FILES, withOverride } from '../../../infra/docker/compose-file.js';
 import { findDifferingPrograms } from '../compare-twins.js';
 import type { Project, Repository } from '../folder/deployment-tool.js';
@@ -135,7 +135,7 @@ async function listMergedFiles(
   if (file.isNamed && named.length > 1) return named.map(({ path }) => path);
   const variableFiles = envFile.length > 0 ? envFile : [join(folder, '.env')].filter((path) => boundary.hasFile(path));
   const variables = await Promise.all(
-    variableFiles.map(async (path) => parseComposeEnv(await readUserTextOrLatin1(path, 'an env file'), path)),
+    variableFiles.map(async (path) => parseComposeEnv(await readProgramText(path, 'an env file'), path)),
   );
   const listed = variablesOf(variables.flat())
     ['COMPOSE_FILE']?.split(/[:;]/)

@@ -1,6 +1,7 @@
 import { forEachChild, parse } from 'unbash';
 import type * as Bash from 'unbash';
 import type { FileLine } from '../../../core/user-text.js';
+import { matchesWord } from '../../../core/glob.js';
 
 /** One simple command of a script. Its words still have their quotes and variables. */
 export interface ShellCommand {
@@ -85,7 +86,7 @@ function chooseBranch(node: Bash.Statement['command'], argument: string): readon
   const isPlain = ({ pattern, terminator = ';;' }: Bash.CaseItem): boolean =>
     terminator === ';;' && pattern.every(({ value }) => /^[-\w*]*$/.test(value));
   if (!node.items.every(isPlain) || argument.includes('{{')) return undefined;
-  const fits = ({ value }: Bash.Word): boolean => new RegExp(`^${value.replaceAll('*', '.*')}$`).test(argument);
+  const fits = ({ value }: Bash.Word): boolean => matchesWord(argument, value);
   return node.items.find(({ pattern }) => pattern.some(fits))?.body.commands ?? [];
 }
 

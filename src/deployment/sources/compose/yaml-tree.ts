@@ -2,6 +2,7 @@ import { isAlias, isMap, isNode, isScalar, isSeq } from 'yaml';
 import type { SourceLine } from '../../../cluster/source/origin.js';
 import { firstLine, UsageError } from '../../../core/errors.js';
 import { parseText } from '../../../core/yaml/parse.js';
+import { findTrapNear } from '../../../core/yaml/traps.js';
 
 export const INVALID = { code: 'COMPOSE_FILE' };
 
@@ -29,6 +30,8 @@ export function parseTree(path: string, text: string): Tree {
     throw new UsageError(`${path}:${line}:${col}: ${message}`, INVALID);
   };
   if (excess) refuse(excess.offset, excess.message);
+  const trap = document.errors[0] && findTrapNear(text, lines.linePos(document.errors[0].pos[0]).line);
+  if (trap) throw new UsageError(`${path}:${trap.line}:${trap.column}: ${trap.message}`, INVALID);
   for (const { pos, code, message } of document.errors)
     refuse(pos[0], `expected one valid YAML document, got: ${firstLine(message) || code}`);
   let count = 0;

@@ -105,15 +105,20 @@ describe('a file is known by its content', () => {
     fc.assert(property, { seed: 88, numRuns: 300 });
   });
 
-  it('also in UTF-16, and with the ends of lines of Windows', async () => {
-    const text = Buffer.from(`\ufeff${node(1).replaceAll('\n', '\r\n')}`, 'utf16le');
+  it('beside a log of blank lines', { timeout: 5000 }, async () => {
+    expect((await found({ a: node(1), 'console.log': '\n'.repeat(120_000) })).taken).toEqual(['patroni a']);
+  });
+
+  it('also with a byte-order mark, and with the ends of lines of Windows', async () => {
+    const text = Buffer.from(`\ufeff${node(1).replaceAll('\n', '\r\n')}`);
     expect((await found({ a: text })).taken).toEqual(['patroni a']);
   });
 
   it.each([
     ['db3.yml', node(3).replace('  data_dir', '\tdata_dir'), /db3\.yml:9:\d+: /],
     ['db3.yml', `[sudo] password for admin: \n${node(3)}`, /db3\.yml:1:\d+: /],
-    ['db3.yml', Buffer.from(node(3), 'utf16le'), /db3\.yml:1:2: .* in UTF-8/],
+    ['db3.yml', Buffer.from(node(3), 'utf16le'), /db3\.yml:1:1: .* in UTF-8, .* UTF-16/],
+    ['haproxy.cfg', Buffer.from('\ufeffglobal\n', 'utf16le'), /haproxy\.cfg:1:1: .* UTF-16/],
     ['db3.yml', node(3) + '# padding\n'.repeat(120_000), /db3\.yml:1:1: .* at most 1 MiB/],
     ['patroni3.yml', '', /patroni3\.yml:1:1: expected a patroni.yml/],
     ['pgbouncer.ini', PGBOUNCER.replace('[pgbouncer]', '[pgbouncr]'), /pgbouncer\.ini:\d+:\d+: /],

@@ -6,7 +6,7 @@ import { PATRONI_FILE, renderingHint } from '../../../cluster/source/foreign-fil
 import { refuseStatements } from '../../../cluster/source/placeholders.js';
 import type { Launch } from '../../../cluster/source/source.js';
 import { nearestTo } from '../../../core/nearest-path.js';
-import { readUserTextOrLatin1 } from '../../../core/user-text.js';
+import { readProgramText } from '../../../core/user-text.js';
 import { saySame } from '../../file-forms.js';
 import { findUnitProxy } from '../proxy-units.js';
 import { nodesOf, oneCluster, type Node } from './clusters.js';
@@ -249,7 +249,7 @@ export class LooseChoice {
 
   private readGiven(kinds: readonly FileKind[]): Promise<{ text: string }[]> {
     const paths = kinds.flatMap((kind) => this.given(kind)).filter(isFile);
-    return Promise.all(paths.map(async (path) => ({ text: await readUserTextOrLatin1(path, 'a file') })));
+    return Promise.all(paths.map(async (path) => ({ text: await readProgramText(path, 'a file') })));
   }
 
   private given(kind: FileKind): string[] {
@@ -266,9 +266,9 @@ function realPathOf(path: string): string {
   }
 }
 
-/** @throws as readUserTextOrLatin1, for a file that is too large or in another encoding. */
+/** @throws as readProgramText, for a file that is too large or in another encoding. */
 async function readWhole(files: readonly Candidate[]): Promise<Candidate[]> {
   const whole: Candidate[] = [];
-  for (const file of files) whole.push({ ...file, text: await readUserTextOrLatin1(file.path, 'a configuration') });
+  for (const file of files) whole.push({ ...file, text: await readProgramText(file.path, 'a configuration') });
   return whole;
 }

@@ -2,12 +2,12 @@ import { withoutComments } from '../../file-forms.js';
 
 /** The configurations of proxies that the twin cannot run. One that serves any protocol counts with a port of PostgreSQL. */
 const SIGNS: readonly [title: string, name: RegExp, ...signs: RegExp[]][] = [
-  ['Pgpool-II', /\.conf$/, /^\s*backend_hostname\d+ *=/m],
-  ['PgCat', /\.toml$/, /^\s*\[pools\./m],
-  ['PgDog', /\.toml$/, /^\s*\[\[databases\]\]/m, /^\s*(host|role) *=/m],
-  ['Odyssey', /\.conf$/, /^\s*storage +"[^"]*" *\{/m],
-  ['ProxySQL', /\.cnf$/, /^\s*pgsql_servers\b/m],
-  ['nginx', /\.conf$/, /^\s*(server|proxy_pass) +[\w.-]+:[56]432\b/m],
+  ['Pgpool-II', /\.conf$/, /^[ \t]*backend_hostname\d+ *=/m],
+  ['PgCat', /\.toml$/, /^[ \t]*\[pools\./m],
+  ['PgDog', /\.toml$/, /^[ \t]*\[\[databases\]\]/m, /^[ \t]*(host|role) *=/m],
+  ['Odyssey', /\.conf$/, /^[ \t]*storage +"[^"]*" *\{/m],
+  ['ProxySQL', /\.cnf$/, /^[ \t]*pgsql_servers\b/m],
+  ['nginx', /\.conf$/, /^[ \t]*(server|proxy_pass) +[\w.-]+:[56]432\b/m],
   ['Envoy', /\.(ya?ml|json)$/, /^\W*static_resources\b/m, /port_value\W+[56]432\b/],
   ['Traefik', /\.(ya?ml|toml)$/, /^(tcp:|\s*\[+tcp\.)/m, /address\W+[\w.-]+:[56]432\b/],
 ];

@@ -36,18 +36,18 @@ function detectKind(file: Sample): FileKind | 'stack' | undefined {
 
 /** Spares nearly all files of a large repository the closer look. */
 const ANY_SIGN =
-  /^[ \t]*(["']?(scope|restapi|bootstrap|postgresql|loop_wait|ttl|topology|ip)["']? *:|global|defaults|listen|frontend|backend|\[(pgbouncer|databases)\]|%include)|^\s*\{|vrrp_instance|etcd|trigger-|VIP_|-urls|initial-cluster|heartbeat-interval|election-timeout/im;
+  /^[ \t]*(["']?(scope|restapi|bootstrap|postgresql|loop_wait|ttl|topology|ip)["']? *:|global|defaults|listen|frontend|backend|\[(pgbouncer|databases)\]|%include)|^[ \t]*\{|vrrp_instance|etcd|trigger-|VIP_|-urls|initial-cluster|heartbeat-interval|election-timeout/im;
 /** The signs that a script or a document has a program's settings in it. */
 const SETTINGS_INSIDE: readonly [FileKind, RegExp][] = [
-  ['patroni', /^\s*(restapi|loop_wait):|(sed -i.{0,200}|(tee|>) ?\S{0,80})patroni[\w/-]{0,80}\.ya?ml/m],
-  ['haproxy', /^\s*(trigger-key:|option httpchk|vrrp_instance\s|listen_port *=)/m],
+  ['patroni', /^[ \t]*(restapi|loop_wait):|(sed -i.{0,200}|(tee|>) ?\S{0,80})patroni[\w/-]{0,80}\.ya?ml/m],
+  ['haproxy', /^[ \t]*(trigger-key:|option httpchk|vrrp_instance\s|listen_port *=)/m],
   ['etcd', /(initial-cluster|INITIAL_CLUSTER)[=: ].*=http/],
 ];
 const SCRIPT = /\.(sh|bash|ps1|tf|nomad|hcl|nix)$|dockerfile|vagrantfile|cloud-?init|user-?data/;
 const MANAGERS: Readonly<Record<string, string>> = { '.pp': 'Puppet', '.rb': 'Chef', '.sls': 'Salt' };
 /** Tells a file that starts Patroni from one that only monitors it, or connects to it. */
 const STARTS_PATRONI =
-  /\b(PATRONI|SPILO)_[A-Z]|(image|repository|build|context|dockerfile):.*(patroni|spilo)(?!.exporter)|^\s*(patroni|restapi):|patroni[\w-]*\.ya?ml/m;
+  /\b(PATRONI|SPILO)_[A-Z]|(image|repository|build|context|dockerfile):.*(patroni|spilo)(?!.exporter)|^[ \t]*(patroni|restapi):|patroni[\w-]*\.ya?ml/m;
 const OPERATOR = /zalan\.do|crunchydata\.com|pg(v2)?\.percona\.com|stackgres\.io/;
 const PROGRAM = /patroni|spilo|haproxy|pgbouncer|etcd|keepalived|vip.manager/i;
 const NOT_READ = /^postgresql\.conf$|^zoo\.cfg$|^consul.*\.(hcl|json)$/;
@@ -79,14 +79,14 @@ export function recognise(name: string, text: string): Recognition {
     // The file of patronictl has the keys of a node's file, and Patroni does not read it.
     if (isPart && /\.ya?ml$/.test(name) && !name.startsWith('patronictl')) return { kind: 'part' };
   }
-  if (/^\s*(export\s+)?\w+=/m.test(text) && hasForm(VARIABLES, name, text) && !/^\[/m.test(text))
+  if (/^[ \t]*(export\s+)?\w+=/m.test(text) && hasForm(VARIABLES, name, text) && !/^\[/m.test(text))
     return { kind: 'envFile' };
   const isOfOperator = isYaml && OPERATOR.test(text);
   const foreign =
     isOfOperator || ((isYaml || UNIT.name.test(name)) && PROGRAM.test(text)) ? foreignKindOf(text) : undefined;
   if (foreign) {
     const option = foreign.runsIn === 'pods' ? '--kube NAMESPACE/CLUSTER' : '--ssh HOSTS';
-    const sign = foreign.runsIn ? STARTS_PATRONI : /^Environment=.*PATRONI_|^\s+restapi:/m;
+    const sign = foreign.runsIn ? STARTS_PATRONI : /^Environment=.*PATRONI_|^[ \t]+restapi:/m;
     const overrules = isOfOperator || sign.test(withoutComments(text));
     return { why: foreign.kind, hint: foreign.hint, doubt: overrules ? { affects: 'cluster', option } : undefined };
   }

@@ -4,7 +4,8 @@ import type { Repository } from './deployment-tool.js';
 import { draftOf, nameOriginal, plainName } from './drafts.js';
 import { raiseDoubt, type FileKind, type Found, type Leave } from './file-list.js';
 import { hasUsualName, recognise } from './recognise.js';
-import { headOf, walk } from './walk.js';
+import { headOf, walk, type Entry } from './walk.js';
+import { encodingError } from '../../../core/user-text.js';
 
 export interface Candidate extends Found {
   /** As in `Recognition`. `includer`: it may consist of includes. */
@@ -15,7 +16,7 @@ export interface Candidate extends Found {
 }
 
 export interface Survey {
-  /** Their texts are only the start of each file, in Latin-1. */
+  /** Their texts are only the start of each file. */
   candidates: Candidate[];
   /** The paths of all files. */
   paths: string[];
@@ -25,6 +26,9 @@ export interface Survey {
 }
 
 const OUR_NAME = /^(patroni[\w-]*\.ya?ml|haproxy\.cfg|pgbouncer\.ini|keepalived\.conf)$/;
+const COMPOSE_NAME = /^(docker-)?compose\.ya?ml$/;
+/** Windows and macOS leave these in any folder. */
+const OF_DESKTOP = /^(desktop\.ini$|\._)/;
 
 /**
  * Looks at each file at these paths. @throws as walk; EnvironmentError `FILE_UNREADABLE` for a file that was named, or
@@ -34,6 +38,7 @@ export function survey(paths: readonly string[], leave: Leave): Survey {
   const entries = walk(paths, leave);
   const found: Survey = { candidates: [], paths: entries.map(({ path }) => path), files: [], hints: new Map() };
   const unknown: string[] = [];
+  const binary: Entry[] = [];
   for (const entry of entries) {
     const { path, isNamed } = entry;
     const [name, head] = [plainName(path), headOf(path)];
@@ -43,11 +48,15 @@ export function survey(paths: readonly string[], leave: Leave): Survey {
       if (hasUsualName(name)) leave(entry, `it cannot be read (${head.error})`);
       continue;
     }
+    if (head.isBinary) {
+      if (isNamed || (hasUsualName(name) && !OF_DESKTOP.test(name))) binary.push(entry);
+      continue;
+    }
     const { text } = head;
     found.files.push({ ...entry, text: /\.ya?ml$/.test(name) ? text : '' });
     const what =
       recognise(name, text) ??
-      (name.endsWith('.conf') && /^\s*include\w*\s[^;\n]*$/m.test(text) ? { kind: 'includer' as const } : {});
+      (name.endsWith('.conf') && /^[ \t]*include\w*\s[^;\n]*$/m.test(text) ? { kind: 'includer' as const } : {});
     if ('kind' in what) found.candidates.push({ ...entry, text, kind: what.kind, draft: draftOf({ ...entry, text }) });
     else if ('why' in what) {
       const isExample = what.doubt?.affects === 'way' && draftOf({ ...entry, text }) === 'an example';
@@ -63,6 +72,11 @@ export function survey(paths: readonly string[], leave: Leave): Survey {
   const kinds = new Map(
     candidates.filter(({ kind }) => kind !== 'envFile').map(({ path, kind }) => [blur(path), kind]),
   );
+  for (const { path, isNamed } of binary) {
+    if (isNamed || OUR_NAME.test(basename(path)) || COMPOSE_NAME.test(basename(path)) || kinds.has(blur(path)))
+      throw encodingError({ path, what: 'a configuration', before: '' }, 'UTF-16');
+    leave({ path }, 'it has NUL bytes, as in UTF-16, and only UTF-8 is read', { affects: 'cluster' });
+  }
   for (const path of unknown) {
     const kind = kinds.get(blur(path));
     if (kind ?? /^(patroni|haproxy|pgbouncer|keepalived|etcd|vip)(?![a-z])/.test(basename(path)))

@@ -104,17 +104,14 @@ export function isFile(path: string): boolean {
 
 const buffer = Buffer.alloc(HEAD_BYTES);
 
-/** The start of a file, in whatever encoding: only its ASCII counts. `isBinary` also holds for UTF-16. */
+/** The start of a file. One with a NUL byte, as in UTF-16, `isBinary` and has no text. */
 export function headOf(path: string): { text: string; isBinary: boolean } | { error: string } {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, 'r');
     const bytes = buffer.subarray(0, readSync(descriptor, buffer));
     const isBinary = bytes.includes(0);
-    // Text in UTF-16 has a NUL beside nearly every character, and never two for long.
-    if (isBinary && bytes.includes('\0\0\0\0')) return { text: '', isBinary };
-    const text = bytes.toString('latin1').replace(/^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)/, '');
-    return { text: (isBinary ? text.replaceAll('\0', '') : text).replace(/\r\n?/g, '\n'), isBinary };
+    return { text: isBinary ? '' : new TextDecoder().decode(bytes).replace(/\r\n?/g, '\n'), isBinary };
   } catch (error) {
     return { error: codeOf(error) };
   } finally {

@@ -1,4 +1,3 @@
-import { encodeLossless } from '../../../core/user-text.js';
 import type { Operation, Side } from '../../../scenario/steps/operations.js';
 import { writtenCopy } from './functions.js';
 import type { Replacement } from './replacements.js';
@@ -16,7 +15,7 @@ export function patchSteps({ changed, patchCommand, backup, compose }: Site, as:
     return [{ text: 'Take the patch out of the audited files.', commands, changes }];
   }
   // The patch counts lines. A checksum would tell more than a size, also to someone who guesses the files' passwords.
-  const size = changed.reduce((sum, { before }) => sum + encodeLossless(before).length, 0);
+  const size = changed.reduce((sum, { before, sizeBytes = Buffer.byteLength(before) }) => sum + sizeBytes, 0);
   const writable = compose ? changed.map(({ path }) => `test -w ${localWord(path)}`) : [];
   const checks = [
     ...writable,

@@ -13,6 +13,8 @@ export interface ChangedFile {
   path: string;
   before: string;
   after: string;
+  /** Before the change. By default that of `before` in UTF-8. */
+  sizeBytes?: number;
 }
 
 /** The patch with all fixes, which lies beside the runbook. audit.patch lacks those that need its checks. */

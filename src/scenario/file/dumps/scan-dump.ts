@@ -1,7 +1,8 @@
+import { isUtf8 } from 'node:buffer';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { decodeLossless, firstForeignByte } from '../../../core/user-text.js';
+import { REPLACEMENT } from '../../../core/user-text.js';
 import { readArchiveToc } from './archive-toc.js';
 import { openDump } from './dump-file.js';
 import { SqlPieces, withAsciiComments, type Piece } from './sql-pieces.js';
@@ -116,10 +117,13 @@ class Scanner {
 
   private checkEncoding(piece: Piece, placeOf: (index: number) => string): void {
     if (!/[\x80-\xff]/.test(piece.text) || !SENT_WHOLE.test(piece.text) || !isChecked(piece)) return;
-    const text = decodeLossless(Buffer.from(withAsciiComments(piece), 'latin1'));
-    const foreign = firstForeignByte(text);
-    if (!foreign) return;
-    this.found.foreignByte = { at: placeOf(Buffer.byteLength(text.slice(0, foreign.index))), shown: foreign.shown };
+    const bytes = Buffer.from(withAsciiComments(piece), 'latin1');
+    if (isUtf8(bytes)) return;
+    // A replacement character that the dump itself has comes back as the same bytes.
+    const recoded = Buffer.from(bytes.toString());
+    const differsAt = bytes.findIndex((byte, index) => byte !== recoded[index]);
+    const index = recoded.lastIndexOf(REPLACEMENT, differsAt);
+    this.found.foreignByte = { at: placeOf(index), shown: `the byte 0x${bytes[index]?.toString(16)}` };
   }
 }
 

@@ -8,6 +8,7 @@ import { locateLine, type SourceFile } from '../../../source/source.js';
 import { fillIn, maskPlaceholders, refuseStatements, unmask } from '../../../source/placeholders.js';
 import { Section, type Findings, type Place } from '../../../source/section.js';
 import { dropUnknownValues } from './unknown-values.js';
+import { findTrap } from '../../../../core/yaml/traps.js';
 
 export interface Text {
   path: string;
@@ -85,15 +86,7 @@ function placeholdersOf(value: unknown, path: string[] = []): [path: string[], p
   return (scalarText(value).match(/\$\{\w+\}|\{\{ *[\w.]+ *\}\}/g) ?? []).map((found) => [path, found]);
 }
 
-/** What a parser's message would not explain. Each pattern ends where the trouble begins. */
 const TRAPS: readonly [RegExp, string][] = [
-  [
-    /^[^#'"]*?(?=[\u00a0\u2007\u202f])(?!(?<=\p{L}).\p{L})/u,
-    'expected a plain space, got a no-break space, as copied from a web page',
-  ],
-  [/^[^#'"]*?(?=[\u2000-\u200b\u3000\ufeff])/, 'expected a plain space, got an invisible character of Unicode'],
-  [/^[^#'"]*?: +(?=[‘’“”„])/, 'expected plain quotes, got typographic ones'],
-  [/^(?=```)/, 'expected YAML, got a fence of Markdown: remove this line'],
   [/^(?=\$\{\w+\} *$)/, 'expected YAML, got a placeholder: fill in the variable, here or with --env-file'],
 ];
 
@@ -121,12 +114,8 @@ export function parse(file: SourceFile | Text, env: readonly EnvEntry[]): Return
 function parseFilled({ path, text, renderedBy }: SourceFile, filled: string) {
   refuseForeignFile(text, path, PATRONI_FILE, INVALID.code);
   refuseStatements(text, path, INVALID.code, renderingHint(text, PATRONI_FILE));
-  for (const [index, line] of filled.split('\n').entries()) {
-    for (const [pattern, message] of TRAPS) {
-      const before = pattern.exec(line)?.[0];
-      if (before !== undefined) throw new UsageError(`${path}:${index + 1}:${before.length + 1}: ${message}`, INVALID);
-    }
-  }
+  const trap = findTrap(filled, TRAPS);
+  if (trap) throw new UsageError(`${path}:${trap.line}:${trap.column}: ${trap.message}`, INVALID);
   const parsed = parsePyYaml(path, maskPlaceholders(renderedBy ? filled.replaceAll(UNKNOWN_LINE, '') : filled));
   return { ...parsed, values: sectionOf(unmask(parsed.value)) };
 }

@@ -1,5 +1,6 @@
 import { sectionOf } from '../../../../cluster/components/patroni/values.js';
 import { ensure, Unreadable } from './syntax.js';
+import { matchesWord } from '../../../../core/glob.js';
 
 /** What the shell's tools make of a text. Each knows only its usual options, and throws Unreadable for others. */
 
@@ -58,8 +59,8 @@ function toRegExp(source: string, flags = ''): RegExp {
 }
 
 export function matchesGlob(text: string, pattern: string): boolean {
-  ensure(!(text + pattern).includes(OPAQUE) && !pattern.includes('['));
-  return toRegExp(`^${literal(pattern).replaceAll('\\*', '.*').replaceAll('\\?', '.')}$`, 's').test(text);
+  ensure(!(text + pattern).includes(OPAQUE) && !pattern.includes('[') && pattern.split('*').length <= 4);
+  return matchesWord(text, pattern.replaceAll('\\', '\\\\'));
 }
 
 function grep(args: readonly string[], input: string): Result {
