@@ -121,7 +121,7 @@ it.each<[string, (bytes: string) => string, RegExp]>([
 });
 
 it("the refusal of another release than the user's is only passed on", async () => {
-  expect(await checkOwn((text) => text.trimEnd(), '1.8')).toMatchObject([
+  expect(await checkOwn((text) => text.trimEnd(), '1.8.31')).toMatchObject([
     { why: expect.stringContaining('Missing LF') },
   ]);
 });

@@ -96,7 +96,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .description(
       'check your configuration: try about a dozen failures on a copy of your cluster, and prove each fix there',
     )
-    .option('--static', 'only what the files show; needs Docker only for Compose and Ansible', false)
+    .option('--static', 'only what the files show; uses Docker only for Compose, Ansible and haproxy -c', false)
     .option('--with-fix <name>', 'also make the fix of this warning, which is only an option; repeatable', collect)
     .addOption(new Option('--stack <file>', 'your own stack, as `import` writes it').conflicts(SOURCES))
     .addOption(CLIENTS_OPTION)

@@ -28,6 +28,7 @@ import { checkOutputs, listenerOf, endAudit } from './output.js';
 import { findSubstitutes } from '../../deployment/input/substitutes.js';
 import { provideReleases } from '../../deployment/input/provide-releases.js';
 import { checkOwnHaproxy } from '../../deployment/sources/check-own-haproxy.js';
+import type { ImportedStack } from '../../deployment/sources/import-stack.js';
 
 /** @throws UsageError for bad input; all later errors end with the page as far as it is known. */
 export async function auditCommand(url: string | undefined, given: AuditCommandOptions): Promise<CommandResult> {
@@ -48,18 +49,7 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
     { dsn: options.dsn, answersFile: options.answersFile, substitute, ...source, ...stack },
     (files) => printFileList(files, options.verbose),
   );
-  const unchecked =
-    input.imported && (await checkOwnHaproxy(input.imported, input.stack, usesEngine ? log : undefined));
-  for (const { file, why } of unchecked ?? []) {
-    log(why);
-    const change = {
-      at: 'not known',
-      was: file,
-      why: `assumed: HAProxy starts with it; ${why}`,
-      kind: 'premise',
-    } as const;
-    input.stack.changes = [...(input.stack.changes ?? []), change];
-  }
+  if (input.imported) await checkProxyFiles(input.imported, input.stack, usesEngine);
   const fitted = usesEngine ? await fittedToEngine(input) : input;
   const names = listUntestedParts(fitted).map(({ name }) => name);
   if (options.resume === undefined) kept.accepted = await readAcceptances(options, names);
@@ -83,6 +73,17 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
     ),
   );
   return endAudit(audit, failure, { ...options, report, resume: resumeCommand('audit', shownPath(store.path)) });
+}
+
+/** Has HAProxy check the user's files. What it cannot check becomes an assumption of the result. */
+async function checkProxyFiles(imported: ImportedStack, twin: Stack, mayBuild: boolean): Promise<void> {
+  for (const { file, why } of await checkOwnHaproxy(imported, twin, mayBuild ? log : undefined)) {
+    log(why);
+    imported.stack.changes = [
+      ...(imported.stack.changes ?? []),
+      { at: 'not known', was: file, why: `assumed: HAProxy starts with it; ${why}`, kind: 'premise' },
+    ];
+  }
 }
 
 /** Runs of an earlier release's twin say nothing of one that differs, so such an audit begins anew. */

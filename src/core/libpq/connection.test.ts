@@ -8,13 +8,14 @@ import { passwordFor, resolveConnection } from './connection.js';
 import { parseConninfo, withoutPassword } from './conninfo.js';
 import type { Environment } from './keywords.js';
 import { transportsOf } from './transport.js';
+import { passwordInFile } from './files.js';
 
 const HOME = mkdtempSync(join(tmpdir(), 'libpq-'));
 afterAll(() => rmSync(HOME, { recursive: true }));
 const resolve = (text: string, env: Environment = {}) =>
   resolveConnection(parseConninfo(text, '--x'), { HOME, ...env });
 
-function file(name: string, text: string): string {
+function file(name: string, text: string | Buffer): string {
   writeFileSync(join(HOME, name), text, { mode: 0o600 });
   return join(HOME, name);
 }
@@ -63,6 +64,12 @@ it.each([
   ['https://node1:8008', 'https://node1:8008'],
   ['app=proxy:5000', 'app=proxy:5000'],
 ])('shows %s as %s', (word, shown) => expect(withoutPassword(word)).toBe(shown));
+
+it('takes Latin-1 in a comment of the password file, and refuses a password that it would garble', () => {
+  const path = file('latin1', Buffer.from('# für uns\na:*:*:*:plain\nb:*:*:*:größe\n', 'latin1'));
+  expect(passwordInFile(path, ['a', '1', 'd', 'u'])).toBe('plain');
+  expect(() => passwordInFile(path, ['b', '1', 'd', 'u'])).toThrow('latin1:3:1: expected a value in UTF-8');
+});
 
 it('takes what is given, then the service, then the environment', () => {
   file(

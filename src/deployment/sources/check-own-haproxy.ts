@@ -1,5 +1,5 @@
+import { spawnSync } from 'node:child_process';
 import { basename } from 'node:path';
-import { execa } from 'execa';
 import { variablesOf } from '../../cluster/source/env-file.js';
 import type { Launch } from '../../cluster/source/source.js';
 import { packagesOf, type WrittenPackages } from '../../cluster/topology/packages.js';
@@ -20,6 +20,17 @@ export interface Unchecked {
   why: string;
 }
 
+interface Proxy {
+  launch: Launch;
+  source: HaproxySource;
+}
+
+interface Answer {
+  said: string;
+  failure?: string;
+}
+
+const MOST_ROUNDS = 5;
 const MOST_SHOWN = 10;
 const ENDED = /^checked$/m;
 
@@ -37,24 +48,34 @@ export async function checkOwnHaproxy(
   const packages = packagesOf(stack);
   const suite = packages ? suiteOfImage(packages, 'haproxy') : DEFAULT_SUITE;
   const mayBeRewritten = source.differences.some((one) => one.changesSettings && one.overrules?.includes('haproxy'));
-  const byScript = new Map(deployment.parsed.haproxy.proxies.map((one) => [writeScript(one), one.source]));
+  const distinct = new Map(deployment.parsed.haproxy.proxies.map((one) => [writeScript(one, new Set()), one]));
   const unchecked: Unchecked[] = [];
-  for (const [script, own] of byScript) {
-    const file = own.files.map(({ path }) => basename(path)).join(', ');
-    const { said, failure } = mayBeRewritten
-      ? { said: '', failure: 'a command may change it before HAProxy starts' }
-      : await askHaproxy(script, suite, logBuild);
-    if (failure !== undefined) {
-      unchecked.push({ file, why: `HAProxy has not checked ${file}: ${failure}` });
-      continue;
-    }
-    const { refusals, ofOtherRelease } = sortAlerts(said, own);
-    const name = `HAProxy ${/^HAProxy version ([\d.]+)/m.exec(said)?.[1]}`;
-    if (refusals.length > 0) throw describeRefusal(`${name} refuses ${file}:`, refusals, own);
-    for (const words of ofOtherRelease.slice(0, MOST_SHOWN))
-      unchecked.push({ file, why: `your release may accept what ${name} refuses: ${words}` });
+  for (const proxy of distinct.values()) {
+    const file = proxy.source.files.map(({ path }) => basename(path)).join(', ');
+    const notes = mayBeRewritten
+      ? [`HAProxy has not checked ${file}: a command may change it before HAProxy starts`]
+      : await checkFiles(proxy, file, (script) => askHaproxy(script, suite, logBuild));
+    unchecked.push(...notes.map((why) => ({ file, why })));
   }
   return unchecked;
+}
+
+/** Checks the files as they are, and then without the lines that fail only here. Returns what stays open. */
+async function checkFiles(proxy: Proxy, file: string, ask: (script: string) => Promise<Answer>): Promise<string[]> {
+  const skipped = new Set<number>();
+  for (let round = 1; round <= MOST_ROUNDS; round += 1) {
+    const { said, failure } = await ask(writeScript(proxy, skipped));
+    if (failure !== undefined) return [`HAProxy has not checked ${file}: ${failure}`];
+    const { refusals, ofOtherRelease, linesOfHost } = sortAlerts(said, proxy.source, skipped.size > 0);
+    const name = `HAProxy ${/^HAProxy version ([\d.]+)/m.exec(said)?.[1]}`;
+    if (refusals.length > 0) throw describeRefusal(`${name} refuses ${file}:`, refusals, proxy.source);
+    if (linesOfHost.every((line) => skipped.has(line)))
+      return ofOtherRelease
+        .slice(0, MOST_SHOWN)
+        .map((words) => `your release may accept what ${name} refuses: ${words}`);
+    for (const line of linesOfHost) skipped.add(line);
+  }
+  return [`HAProxy has checked only a part of ${file}: too many of its lines need files of your host`];
 }
 
 /** Returns the releases of a stack, with those of the command's options in their place. */
@@ -64,7 +85,7 @@ export function chooseReleases(stack: WrittenPackages, { suite, versions }: Writ
 
 function describeRefusal(heading: string, refusals: readonly string[], { reading }: HaproxySource): UsageError {
   const more = refusals.length > MOST_SHOWN ? [`and ${refusals.length - MOST_SHOWN} more`] : [];
-  const ofRelease = " If your own release accepts it, add `--running haproxy: 'X.Y'` to audit-answers.yaml.";
+  const ofRelease = " If your own release accepts it, add `--running haproxy: X.Y.Z` to audit-answers.yaml.";
   return new UsageError([heading, ...refusals.slice(0, MOST_SHOWN), ...more].join('\n'), {
     code: 'HAPROXY_REFUSED',
     hint: `Correct the file, and check it with \`haproxy -c -f FILE\`.${reading.release === undefined ? ofRelease : ''}`,
@@ -72,7 +93,13 @@ function describeRefusal(heading: string, refusals: readonly string[], { reading
 }
 
 /** The script goes to the container's input, since files and variables hold secrets. `-dr` lets unknown names pass. */
-function writeScript({ launch, source: { files } }: { launch: Launch; source: HaproxySource }): string {
+function writeScript({ launch, source: { files } }: Proxy, skipped: ReadonlySet<number>): string {
+  // Only the tool that renders a text knows how it ends.
+  const contents = files.map(({ text, bytes = Buffer.from(`${text}\n`) }, index) => {
+    const first = files.slice(0, index).reduce((sum, one) => sum + one.text.split('\n').length, 1);
+    const lines = bytes.toString('latin1').split('\n');
+    return Buffer.from(lines.map((line, offset) => (skipped.has(first + offset) ? '#' : line)).join('\n'), 'latin1');
+  });
   const variables = Object.entries(variablesOf(launch.env)).filter(
     ([name]) => /^\w+$/.test(name) && !/^(PATH$|LD_)/.test(name) && files.some(({ text }) => text.includes(name)),
   );
@@ -82,38 +109,37 @@ function writeScript({ launch, source: { files } }: { launch: Launch; source: Ha
   ];
   return [
     'set -e',
-    // Only the tool that renders a text knows how it ends.
-    ...files.map(
-      ({ text, bytes = Buffer.from(`${text}\n`) }, index) =>
-        `echo ${bytes.toString('base64')} | base64 -d > ${checkedPath(index)}`,
-    ),
+    ...contents.map((bytes, index) => `echo ${bytes.toString('base64')} | base64 -d > ${checkedPath(index)}`),
     'haproxy -v',
     `${command.map(shellQuoted).join(' ')} </dev/null 2>&1 || [ $? = 1 ]`,
     'echo checked\n',
   ].join('\n');
 }
 
-/** Uses the docker command, since loading the engine's client would take a third of a static audit's time. */
+/** Uses the docker command, since loading dockerode or execa would take longer than the check. */
 async function askHaproxy(
   script: string,
   suite: Suite,
   logBuild: ((line: string) => void) | undefined,
   image = imageName('haproxy', tagOf(contentHash(undefined, suite))),
-): Promise<{ said: string; failure?: string }> {
+): Promise<Answer> {
   const labels = { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runLabelOf(newRunOwner(false)), [ROLE_LABEL]: 'helper' };
-  const { stdout, stderr, code, timedOut } = await execa(
+  const { stdout, stderr, error } = spawnSync(
     findProgram('docker') ?? 'docker',
     [
       ...['run', '--rm', '--interactive', '--pull=never', '--network=none', '--cap-drop=ALL', '--log-driver=none'],
       ...Object.entries(labels).map(([name, value]) => `--label=${name}=${value}`),
       ...['--entrypoint=bash', image, '-s'],
     ],
-    { input: script, reject: false, timeout: timeout('helperContainer') },
+    { input: script, encoding: 'utf8', maxBuffer: 2 ** 26, timeout: timeout('helperContainer') },
   );
+  const { code } = (error ?? {}) as NodeJS.ErrnoException;
+  const fail = (failure: string): Answer => ({ said: '', failure });
+  if (code === 'ETIMEDOUT') return fail('the Docker engine does not answer');
+  // Without an engine, the command ends before it has read the script.
+  if (code !== undefined && code !== 'EPIPE') return fail(`the docker command cannot be run (${code})`);
   if (ENDED.test(stdout)) return { said: stdout };
-  const fail = (failure: string): { said: string; failure: string } => ({ said: '', failure });
-  if (code === 'ENOENT') return fail('there is no docker command');
-  if (timedOut) return fail('the Docker engine does not answer');
+  if (/cannot connect|failed to connect/i.test(stderr)) return fail('no Docker engine answers');
   if (!/no such image|image not known/i.test(stderr))
     return fail(firstLine(stderr.replace(/^docker: /, '')) || 'it ended without an answer');
   if (!logBuild)

@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { folderUntilExit } from '../../core/temporary-folder.js';
 import { tied } from '../../core/tied-process.js';
@@ -55,6 +54,8 @@ export function destinationOf({ username, port, hostname }: URL): string[] {
 }
 
 async function open(url: string): Promise<Tunnel> {
+  // Loaded here, since an audit of files needs none of its many modules.
+  const { execa } = await import('execa');
   const address = new URL(url);
   const login = ['-T', ...OPTIONS.flatMap((option) => ['-o', option]), ...destinationOf(address)];
   const how = { stdin: 'ignore', timeout: timeout('engineAnswer'), detached: true } as const;

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { execa } from 'execa';
 import { UsageError } from '../../core/errors.js';
 import { archiveOf } from './archive.js';
 import { filesBelow } from './build-context.js';
@@ -41,6 +40,8 @@ export async function packPatroniSource(pinned: string): Promise<Buffer> {
 }
 
 async function git(directory: string, ...args: string[]): Promise<Buffer> {
+  // Loaded here, since an audit of files needs none of its many modules.
+  const { execa } = await import('execa');
   const result = await execa('git', ['-C', directory, ...args], { encoding: 'buffer', reject: false });
   if (!result.failed) return Buffer.from(result.stdout);
   const why = new TextDecoder().decode(result.stderr).trim();

@@ -16,6 +16,8 @@ export interface SortedAlerts {
   refusals: string[];
   /** Another release than the user's has said these. */
   ofOtherRelease: string[];
+  /** The lines that fail only here. HAProxy may stop at one, so the rest is checked only without them. */
+  linesOfHost: number[];
 }
 
 /** The path of the n-th file in the container that checks them. */
@@ -38,8 +40,8 @@ const MISSING_LF = /Missing LF/;
 const MISSING_LF_SINCE = '2.3';
 const HAS_SECRET = /pass|auth|secret|token|key|hdr|header|send/i;
 
-/** `said` is the output of `haproxy -v` and of `haproxy -c`. */
-export function sortAlerts(said: string, source: HaproxySource): SortedAlerts {
+/** `said` is the output of `haproxy -v` and of `haproxy -c`. `lacksLines`: the lines of the host were left out. */
+export function sortAlerts(said: string, source: HaproxySource, lacksLines: boolean): SortedAlerts {
   const lines = joinedText(source).split('\n');
   const leftOut = listLinesOfHost(source);
   const isExcused = ({ line, words }: Alert): boolean =>
@@ -50,7 +52,7 @@ export function sortAlerts(said: string, source: HaproxySource): SortedAlerts {
   const all = parseAlerts(said, source);
   const isCertain = ({ words }: Alert): boolean => OF_BYTES.test(words) || MISSING_LF.test(words);
   // A line that fails for lack of a file defines nothing, so the lines that use it fail too.
-  const mayFollow = all.some(isExcused);
+  const mayFollow = lacksLines || all.some(isExcused);
   const counted = all.filter((one) => !isExcused(one) && (!mayFollow || isCertain(one) || OF_SPELLING.test(one.words)));
   const { release } = source.reading;
   const branch = /^HAProxy version (\d+\.\d+)/m.exec(said)?.[1];
@@ -65,7 +67,9 @@ export function sortAlerts(said: string, source: HaproxySource): SortedAlerts {
     const shown = HAS_SECRET.test(lines[line - 1] ?? '') ? words.replace(/['"`].*/, '…') : words;
     return `${shortPlace(source, line)}:1: ${shown.replaceAll('\ufeff', '<byte-order mark>').replaceAll('\u00a0', '<no-break space>')}`;
   };
+  const failed = all.flatMap((one) => (one.line === undefined || counted.includes(one) ? [] : one.line));
   return {
+    linesOfHost: failed.length > 0 ? [...failed, ...leftOut] : [],
     refusals: counted.filter(isRefusal).map(format),
     ofOtherRelease: counted.filter((one) => !isRefusal(one)).map(format),
   };
