@@ -71,7 +71,8 @@ export function matching(names: readonly string[], only: string | undefined, ref
 
 /** Names that match one pattern; `*` stands for any characters. */
 function matchingOne(names: readonly string[], only: string, refuse: typeof noScenario): string[] {
-  const found = names.filter((name) => matchesWord(name, only));
+  const glob = only.replaceAll(/[?[\]\\]/g, '\\$&');
+  const found = names.filter((name) => matchesWord(name, glob));
   if (found.length > 0) return found;
   throw refuse(only, names);
 }
