@@ -116,12 +116,12 @@ it.each<[string, (bytes: string) => string, RegExp]>([
 ])("HAProxy refuses the user's own file with %s", async (_what, change, words) => {
   await expect(checkOwn(change)).rejects.toMatchObject({
     code: 'HAPROXY_REFUSED',
-    message: expect.stringMatching(words),
+    message: expect.stringMatching(words) as string,
   });
 });
 
 it("the refusal of another release than the user's is only passed on", async () => {
   expect(await checkOwn((text) => text.trimEnd(), '1.8.31')).toMatchObject([
-    { why: expect.stringContaining('Missing LF') },
+    { why: expect.stringContaining('Missing LF') as string },
   ]);
 });

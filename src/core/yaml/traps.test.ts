@@ -5,7 +5,7 @@ it('names the no-break space that makes a text invalid, and takes one within a v
   expect(new YamlSource('s.yaml', 'name: a\ntitle:\u00a0b\nafter: 1s\n').syntaxProblems[0]).toMatchObject({
     line: 2,
     column: 7,
-    message: expect.stringContaining('no-break space'),
+    message: expect.stringContaining('no-break space') as string,
   });
   expect(new YamlSource('s.yaml', 'title: 5\u00a0s\n').syntaxProblems).toEqual([]);
 });

@@ -85,7 +85,7 @@ export function chooseReleases(stack: WrittenPackages, { suite, versions }: Writ
 
 function describeRefusal(heading: string, refusals: readonly string[], { reading }: HaproxySource): UsageError {
   const more = refusals.length > MOST_SHOWN ? [`and ${refusals.length - MOST_SHOWN} more`] : [];
-  const ofRelease = " If your own release accepts it, add `--running haproxy: X.Y.Z` to audit-answers.yaml.";
+  const ofRelease = ' If your own release accepts it, add `--running haproxy: X.Y.Z` to audit-answers.yaml.';
   return new UsageError([heading, ...refusals.slice(0, MOST_SHOWN), ...more].join('\n'), {
     code: 'HAPROXY_REFUSED',
     hint: `Correct the file, and check it with \`haproxy -c -f FILE\`.${reading.release === undefined ? ofRelease : ''}`,
