@@ -39,7 +39,7 @@ export interface Setup {
   router: string;
   /** The line that decides most of the sound set-up's results. */
   line: Line;
-  sound: Readonly<Partial<Record<Scenario, Answer>>>;
+  sound: Readonly<Record<'leader-kill', Answer> & Partial<Record<Scenario, Answer>>>;
   /** It makes `leader-kill` fail. The deciding line is the changed one, unless `line` names another. */
   mistake: Mistake;
   /** Limits that the sound files miss because of their timers. */
