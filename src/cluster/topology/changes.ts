@@ -54,7 +54,7 @@ export const changesSchema = z
         .describe("It is only a further route to the cluster, with this name: Consul's DNS."),
       name: z.string().optional().describe('Its name for --accept, without secrets: pre_promote.'),
       option: z.string().optional().describe('The option that would resolve it: --running etcd=VERSION.'),
-      file: z.string().optional().describe('Of an unread part: the file that is read once the command names it.'),
+      file: z.string().optional().describe('The file that is read once the command names it.'),
       routine: z.boolean().optional().describe('It cannot change a result: reports only count it.'),
     }),
   )

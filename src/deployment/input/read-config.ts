@@ -6,6 +6,7 @@ import type { Chosen } from '../../scenario/file/load.js';
 import { hasKeysOf } from '../../scenario/file/other-file.js';
 import { readStackInput } from '../../scenario/file/stack-file.js';
 import { findSources } from '../sources/folder/find-sources.js';
+import { describeUnused, summarizeUnused } from '../sources/folder/ledger.js';
 import { applySubstitutes, importStack, type ImportedStack, type Sources } from '../sources/import-stack.js';
 import { parseImported } from '../sources/parse-imported.js';
 import { addAnswers } from './answers.js';
@@ -46,13 +47,17 @@ export async function readConfig(
   asStackFile?: UsageError,
 ): Promise<Input> {
   const given = await addAnswers({ paths }, options.log);
-  const { sources } = await findSources({ ...given, pathOption: '--config' }).catch(async (error: unknown) => {
+  const { sources, unused } = await findSources({ ...given, pathOption: '--config' }).catch(async (error: unknown) => {
     throw asStackFile && (await looksLikeOurs(paths[0] ?? '')) ? asStackFile : addSteps(error, given);
   });
   if (sources.stack !== undefined) return readStackInput(sources.stack);
-  const { imported, stack } = await importCluster({ ...given, ...sources }, options).catch((error: unknown) => {
-    throw addSteps(error, given);
-  });
+  for (const line of summarizeUnused(unused)) options.log(line);
+  const differences = [...(sources.differences ?? []), ...unused.map(describeUnused)];
+  const { imported, stack } = await importCluster({ ...given, ...sources, differences }, options).catch(
+    (error: unknown) => {
+      throw addSteps(error, given);
+    },
+  );
   if (options.check) await options.check(imported, stack);
   else
     for (const { why } of await checkOwnHaproxy(imported, chooseReleases(stack, options.chosen), options.log))

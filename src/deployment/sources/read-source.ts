@@ -85,7 +85,7 @@ export async function readSource(sources: Sources, refusesBroken: boolean): Prom
       ...sources.running,
       ...hosts?.running,
     },
-    differences: [...(deployed?.differences ?? sources.differences ?? []), ...findings.changes],
+    differences: [...(deployed?.differences ?? []), ...(sources.differences ?? []), ...findings.changes],
     given: { envFiles: sources.envFile ?? [], releases: sources.running },
   };
   return applyFacts(source, sources);

@@ -1,6 +1,7 @@
 import { DRILL_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
 import { shellQuoted } from '../../core/shell.js';
 import { CLIENT_PORT } from '../../deployment/programs/pgbouncer/on-route.js';
+import { POSTGRES_CONF } from '../../deployment/sources/folder/postgres-conf.js';
 import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
 import { findOverruling, isLeftOut } from '../weigh/untested.js';
 import { formatList } from '../../deployment/describe.js';
@@ -51,6 +52,13 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
     ifSo: state('--entry haproxy', question),
     ifNot: state('--entry pgbouncer', question),
   }),
+  [POSTGRES_CONF]: (subject, question) => ({
+    text: `Does a node run with ${subject.named}? The test cluster does not. \`SHOW\` tells what is in force.`,
+    ifSo: {
+      text: 'Move it to postgresql.parameters in patroni.yml to have it tested, or remove it and reload PostgreSQL.',
+    },
+    ifNot: accept(subject.name, 'no node has it in force', question),
+  }),
   'data-checksums': (subject, question) => ({
     text: 'Does `SHOW data_checksums` say on? Without checksums or wal_log_hints, pg_rewind cannot run.',
     ifSo: accept(subject.name, 'they are on', question),
@@ -78,6 +86,7 @@ export function askAboutParts(parts: readonly UntestedPart[], question: Question
 }
 
 function chooseAsk(part: UntestedPart): Ask {
+  if (part.kind === 'assumed' && part.file !== undefined) return askUndeployed;
   if (part.kind === 'assumed') return ASSUMPTIONS[part.name] ?? askAssumed;
   if (part.kind !== 'unread' || isLeftOut(part)) return askUntested;
   return part.name === UNREAD_PATRONI ? askForPatroni : askUnread;
@@ -131,6 +140,15 @@ function askUnread(subject: Subject, question: Question): OpenQuestion {
     text: `Does ${named} change a setting that matters in this failure? The test assumes that it does not. It was not read: ${detail}.`,
     ifSo,
     ifNot: accept(name, 'it changes no setting that matters', question),
+  };
+}
+
+/** Asks about the file of a proxy that the user's project does not deploy. */
+function askUndeployed(subject: Subject, question: Question): OpenQuestion {
+  return {
+    text: `Do applications connect through a program that runs with ${subject.named}? Your project does not deploy it.`,
+    ifSo: supplyUnread(subject, question),
+    ifNot: accept(subject.name, 'no application connects that way', question),
   };
 }
 

@@ -15,6 +15,13 @@ const INCLUDE = /^\s*include(?:_if_exists|_dir)?[\s=]+["']?((?<=["'])[^"']+|[^\s
 /** As in PostgreSQL's guc-file.l. */
 const ASSIGNMENT = /^\s*([\w.]+)\b\s*(?:=\s*)?(?:'((?:[^'\\]|\\.|'')*)'|([^\s'#=]+))\s*(?:#.*)?$/s;
 
+/** Parses a line of a postgresql.conf. The name comes in lower case. */
+export function parseAssignment(line: string): { name: string; value: string } | undefined {
+  const [, name, quoted, plain = ''] = ASSIGNMENT.exec(line) ?? [];
+  if (name === undefined) return undefined;
+  return { name: name.toLowerCase(), value: quoted?.replaceAll(/['\\](['\\])/g, '$1') ?? plain };
+}
+
 /** Returns the lines of a postgresql.conf or pg_hba.conf with its includes. One that may exist but is not found stays. */
 export async function expandPostgresFile(
   file: SourceFile,
@@ -81,9 +88,9 @@ export async function readCustomConf(
   if (!lines?.[0]) return undefined;
   const [first, found] = [lines[0], new Map<string, IncludedLine>()];
   for (const line of lines.filter(({ text }) => !/^\s*(#|$)/.test(text))) {
-    const [, name, quoted, plain = ''] = ASSIGNMENT.exec(line.text) ?? [];
-    if (name === undefined || INCLUDE.test(line.text)) return undefined;
-    found.set(name.toLowerCase(), { ...line, text: quoted?.replaceAll(/['\\](['\\])/g, '$1') ?? plain });
+    const setting = parseAssignment(line.text);
+    if (!setting || INCLUDE.test(line.text)) return undefined;
+    found.set(setting.name, { ...line, text: setting.value });
   }
   const locate = (keys: readonly string[]): Place => {
     const { path, line } = found.get(keys.at(-1) ?? '') ?? first;

@@ -8,9 +8,11 @@ import { placeholderIn } from '../../../cluster/source/placeholders.js';
 import { Findings } from '../../../cluster/source/section.js';
 import { splitLines, type Launch, type SourceFile } from '../../../cluster/source/source.js';
 import type { Change } from '../../../cluster/topology/changes.js';
+import { UsageError } from '../../../core/errors.js';
+import { formatList } from '../../describe.js';
 import { withoutComments } from '../../file-forms.js';
 import type { Project } from './deployment-tool.js';
-import { askForFile } from './file-list.js';
+import { AMBIGUOUS, askForFile } from './file-list.js';
 
 /** Puts the files that the user names in the place of what a project lacks, and keeps the rest of the project. */
 
@@ -36,6 +38,18 @@ export function dropPrograms(deployed: Deployed, programs: readonly Launch['prog
     launches: deployed.launches.filter(({ program }) => !isGiven(program)),
     differences: deployed.differences.filter(({ overrules = [] }) => !(overrules[0] && overrules.every(isGiven))),
   };
+}
+
+/** The error for files that answer the project's question about its nodes, but fit none of them. */
+export function describeMisfit({ launches }: Deployed, paths: readonly string[]): UsageError {
+  const names = launches.filter(isNode).flatMap(({ host }) => host?.name ?? []);
+  return new UsageError(
+    `expected the files of ${formatList(names)}, got ${formatList(paths)}, which do not name them`,
+    {
+      ...AMBIGUOUS,
+      hint: `Call each file after its node, such as ${names[0] ?? 'db1'}.yml. If they are another cluster's, give them without the project's folder.`,
+    },
+  );
 }
 
 function readNodeFiles(paths: readonly string[]): ReturnType<typeof collectPatroni> {
@@ -82,19 +96,24 @@ function findOwners(files: readonly SourceFile[], nodes: readonly Launch[], coun
     const named = nodes.filter((node) => listNames(node).some((name) => names.includes(name)));
     if (named.length === 1 && !(count === 1 && isNamedByVariable(nodes) && names === own)) return named;
   }
-  return count === 1 && (own.length === 0 || isNamedByVariable(nodes)) ? nodes : [];
+  return count === 1 && (own.length === 0 || nodes.every(hasNameVariable)) ? nodes : [];
+}
+
+function hasNameVariable({ env }: Launch): boolean {
+  return env.some(({ name }) => name === 'PATRONI_NAME');
 }
 
 function isNamedByVariable(nodes: readonly Launch[]): boolean {
-  return nodes.every(({ env, hasHiddenFile }) => !hasHiddenFile && env.some(({ name }) => name === 'PATRONI_NAME'));
+  return nodes.every((node) => !node.hasHiddenFile && hasNameVariable(node));
 }
 
-/** Returns the member's name and the hosts of its addresses. */
+/** Returns the member's name and the hosts of its addresses. An address that every host has names none. */
 function listOwnNames(files: readonly SourceFile[]): string[] {
   return files
     .flatMap((file) => identityOf(file).own)
     .filter((value) => value !== '' && !placeholderIn(value))
-    .map((value) => value.replace(/:\d+$/, ''));
+    .map((value) => value.replace(/:\d+$/, ''))
+    .filter((host) => !/^(127\.|localhost$|0\.0\.0\.0$|\[::1?\]$)/.test(host));
 }
 
 function listNames({ host, env, files }: Launch): string[] {
@@ -109,7 +128,7 @@ function replaceFiles(launch: Launch, files: readonly SourceFile[], all: readonl
   if (!kinds.has('config')) return { ...launch, files: [...kept, ...files] };
   // A copy from a running container has the address that Docker chose for it.
   const isNew = (name: string): boolean => !all.some(({ host }) => host?.addresses.includes(name));
-  const addresses = listOwnNames(files.filter(isConfig)).filter((name) => isIP(name) && !name.startsWith('127.'));
+  const addresses = listOwnNames(files.filter(isConfig)).filter((name) => isIP(name));
   const host = launch.host && {
     ...launch.host,
     addresses: [...launch.host.addresses, ...new Set(addresses.filter(isNew))],

@@ -1,4 +1,4 @@
-import { basename, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { PROGRAM_KINDS } from '../../registry.js';
 import type { Launch } from '../../../cluster/source/source.js';
 import type { Change } from '../../../cluster/topology/changes.js';
@@ -9,7 +9,6 @@ import {
   FILE_KINDS,
   OPTION_KEYS,
   raiseDoubt,
-  type Doubt,
   type FileKind,
   type FileList,
   type Leave,
@@ -19,9 +18,12 @@ import { offerNodeFiles } from './offer-files.js';
 import { isPlainTemplate } from './drafts.js';
 import { describeUnreadPatroni, findUnreadDynamicConfig } from './unread-patroni.js';
 import { isFile } from './walk.js';
-import { dropPrograms, fillNodes, lacksFile, printNodeFiles } from './fill-gaps.js';
+import { describeMisfit, dropPrograms, fillNodes, lacksFile, printNodeFiles } from './fill-gaps.js';
 import { LooseChoice } from './loose-files.js';
-import { survey, type Survey } from './survey.js';
+import { chooseBesideProject, narrowDoubt, showsNoProxy } from './beside-project.js';
+import { describeUnread, Ledger, type LeftFile } from './ledger.js';
+import { isCustomConf, leavePostgresConf } from './postgres-conf.js';
+import { survey, type Candidate, type Survey } from './survey.js';
 import { findAnsibleProjects } from '../ansible/find-projects.js';
 import { findComposeProjects } from '../compose/find-files.js';
 import { findReferencedFiles } from './referenced-files.js';
@@ -46,73 +48,52 @@ export interface FoundSources {
   /** Those of the options, and those that were found. `stack`: a stack file, where there is nothing else. */
   sources: Pick<Sources, FileKind | 'found' | 'proxyUnits' | 'differences' | 'deployed'> & { stack?: string };
   files: FileList;
+  /** The files that were left without a question. */
+  unused: FileList['left'];
   place?: Project['place'] | undefined;
 }
-
-type Left = FileList['left'][number] & { doubt?: Doubt | undefined };
 
 /**
  * Sorts the files at `paths` into the sources of an import. What Compose or Ansible deploys counts first. Without that,
  * each file is known by its content. @throws UsageError where it is not clear which files count, or none does.
  */
 export async function findSources(options: FileOptions): Promise<FoundSources> {
-  const notes: Left[] = [];
-  const leave: Leave = ({ path }, why, doubt) => void notes.push({ path, why, doubt });
   const { paths: roots = [], url } = options;
-  const found = survey(roots, leave);
+  const unreadable: Parameters<Leave>[] = [];
+  const found = survey(roots, (...note) => void unreadable.push(note));
   const { project, rest } = (await askTools(found, options)) ?? { rest: options };
-  const choice = new LooseChoice(rest, leave);
-  await choice.makeAmong(project ? [] : found.candidates);
-  const taken = [...choice.taken];
-  const isTaken = (file: { path: string }): boolean => taken.some(({ path }) => resolve(path) === resolve(file.path));
-  if (project) {
-    taken.unshift(...(await listProjectFiles(project)).filter((file) => !isTaken(file)));
-    for (const file of found.candidates)
-      if (file.kind !== 'includer')
-        leave(file, file.draft === 'an example' ? file.draft : 'it is not deployed with this cluster');
-  }
+  const ledger = new Ledger();
+  for (const [file, why, doubt] of unreadable)
+    ledger.leave(file, why, project ? narrowDoubt(file, doubt, project) : doubt);
+  const choice = await chooseFiles(found, project, { given: options, rest }, ledger);
+  const { taken } = ledger;
   const hasNodes = taken.some(({ kind }) => /^(patroni|showConfig|stack)$/.test(kind));
   const showsPatroni = hasNodes || choice.hasPatroniVariables;
-  for (const path of showsPatroni && !project && url === undefined ? findUnreadDynamicConfig(found, taken) : []) {
-    const note = {
-      path,
-      why: "it has Patroni's dynamic settings, in a form that cannot be read",
-      doubt: raiseDoubt('showConfig'),
-    };
-    const earlier = notes.find((one) => one.path === path);
-    if (!earlier) notes.push(note);
-    else if (!earlier.doubt) Object.assign(earlier, note);
-  }
-  const left = notes.filter((file) => !isTaken(file));
-  const listed = new Set([...taken, ...left].map(({ path }) => resolve(path)));
-  const unlisted = found.paths.filter((path) => !listed.has(resolve(path)));
-  const named = unlisted.filter((path) => roots.some((one) => resolve(one) === resolve(path)));
-  left.push(...named.map((path) => ({ path, why: "not a file of the cluster's programs" })));
-  const lacksNodes = !hasNodes && left.some(({ doubt }) => doubt?.affects === 'cluster');
+  for (const path of showsPatroni && !project && url === undefined ? findUnreadDynamicConfig(found, taken) : [])
+    ledger.leave(
+      { path },
+      "it has Patroni's dynamic settings, in a form that cannot be read",
+      raiseDoubt('showConfig'),
+    );
+  for (const file of found.files.filter(({ isNamed }) => isNamed))
+    ledger.leave(file, "not a file of the cluster's programs");
+  const { left } = ledger;
+  const unlisted = found.paths.filter((path) => !ledger.has({ path }));
+  const lacksNodes = !hasNodes && left.some(hidesCluster);
   if (roots.length > 0 && url === undefined && !project && (!choice.hasCluster || lacksNodes))
     throw describeNothing(
       roots,
-      [...left, ...taken.map(({ path }) => ({ path, why: 'it shows no Patroni' }))],
+      [...left, ...taken.map(({ path }) => ({ path, why: 'it shows no Patroni', doubts: [] }))],
       found.hints,
     );
-  const drafts = found.candidates.flatMap(({ path, kind, draft, text, isNamed }) =>
-    draft &&
-    !isPlainTemplate({ draft, text }) &&
-    !isNamed &&
-    isTaken({ path }) &&
-    ![options[kind as FileKind]].flat().some((one) => one && resolve(one) === resolve(path))
-      ? {
-          path,
-          why: `it is ${draft}, so the deployed file may differ; name the file if it runs as it is`,
-          doubt: { ...raiseDoubt(kind), file: path },
-        }
-      : [],
-  );
-  const differences = [...left, ...drafts].flatMap(describeDoubt);
+  const differences = [
+    ...left.flatMap(({ doubts }) => doubts),
+    ...(project ? [] : doubtDrafts(found, options, ledger)),
+  ];
   // A user who names only a proxy's file asks for Patroni's defaults. In a folder, any other file may have its settings.
   const isAllNamed = left.length === 0 && roots.every(isFile);
   const unread = [...left.map(({ path }) => path), ...unlisted].filter((path) => path !== options.answersFile);
-  if (!showsPatroni && url === undefined && !isAllNamed) differences.unshift(describeUnreadPatroni(unread));
+  if (!showsPatroni && !project && url === undefined && !isAllNamed) differences.unshift(describeUnreadPatroni(unread));
   const kindsNotGiven = FILE_KINDS.filter(
     (kind) =>
       !taken.some((one) => one.kind === kind) &&
@@ -121,16 +102,62 @@ export async function findSources(options: FileOptions): Promise<FoundSources> {
   return {
     sources: {
       ...choice.sources,
-      ...(project ? { deployed: project.deployed } : differences.length > 0 && { differences }),
+      ...(project && { deployed: project.deployed }),
+      ...(differences.length > 0 && { differences }),
     },
     files: {
       taken,
       left: left.map(({ path, why }) => ({ path, why })),
-      others: unlisted.length - named.length,
+      others: unlisted.length,
       kindsNotGiven,
     },
+    unused: left.filter(({ doubts }) => doubts.length === 0),
     place: project?.place,
   };
+}
+
+/** Enters each candidate into the ledger. `rest` are the options that a project has left for loose files. */
+async function chooseFiles(
+  found: Survey,
+  project: Project | undefined,
+  { given, rest }: Record<'given' | 'rest', FileOptions>,
+  ledger: Ledger,
+): Promise<LooseChoice> {
+  const ofProject = project ? await listProjectFiles(project) : [];
+  const deployed = new Set(ofProject.map(({ path }) => resolve(path)));
+  const others = found.candidates.filter(({ path }) => !deployed.has(resolve(path)));
+  const loose = others.filter(({ kind }) => kind !== 'postgresConf');
+  // Such a file is nothing by itself.
+  const whole = loose.filter(({ kind }) => kind !== 'includer');
+  const choice = new LooseChoice(rest, ledger.leave);
+  const isReplaced = ({ kind, isNamed }: Candidate): boolean => !isNamed && !!given[kind as FileKind]?.length;
+  for (const file of project ? whole.filter(isReplaced) : []) ledger.leave(file, 'an option names another');
+  const beside = whole.filter((file) => !isReplaced(file));
+  await choice.makeAmong(project ? chooseBesideProject(beside, project, found, ledger.leave) : loose);
+  const chosen = new Set(choice.taken.map(({ path }) => resolve(path)));
+  ledger.take([...ofProject.filter(({ path }) => !chosen.has(resolve(path))), ...choice.taken]);
+  const ofPatroni = [
+    ...found.candidates.filter((file) => ledger.isTaken(file)),
+    ...(project?.deployed.launches.flatMap(({ files }) => files) ?? []),
+  ].map(({ text }) => text);
+  for (const file of others.filter(({ kind }) => kind === 'postgresConf'))
+    if (isCustomConf(file, ofPatroni)) ledger.take([{ path: file.path, kind: 'patroni' }]);
+    else ledger.note(leavePostgresConf(file));
+  // Any program may have a file of variables.
+  for (const file of whole.filter(({ kind }) => kind !== 'envFile')) ledger.leave(file, 'no other file leads to it');
+  return choice;
+}
+
+/** Returns the doubts about templates and examples that stand in for the files that run. */
+function doubtDrafts({ candidates }: Survey, options: FileOptions, ledger: Ledger): Change[] {
+  const isGiven = ({ kind, path, isNamed }: Candidate): boolean =>
+    isNamed || [options[kind as FileKind]].flat().some((one) => one && resolve(one) === resolve(path));
+  return candidates
+    .filter((file) => file.draft && !isPlainTemplate(file) && ledger.isTaken(file) && !isGiven(file))
+    .map(({ path, kind, draft }) => {
+      const why = `it is ${draft}, so the deployed file may differ; name the file if it runs as it is`;
+      return describeUnread(path, why, { ...raiseDoubt(kind), file: path });
+    });
 }
 
 /**
@@ -158,7 +185,11 @@ async function askTools(
   if (!project) return undefined;
   const nodeFiles = listGiven('patroni', project, found, options);
   const deployed = nodeFiles.length > 0 ? await fillNodes(project.deployed, nodeFiles) : project.deployed;
-  if (!deployed || (namesNodes && nodeFiles.length === 0)) return undefined;
+  // The project was read without these files, and an answer to its question must not make us forget it.
+  if (!deployed && !project.deployed.unconfigured && lacksFile(project.deployed, 'patroni'))
+    throw describeMisfit(project.deployed, nodeFiles);
+  const isOfProject = (path: string): boolean => project.used.some((one) => resolve(one) === resolve(path));
+  if (!deployed || (namesNodes && nodeFiles.length === 0 && !named.every(isOfProject))) return undefined;
   // A running Patroni tells of its nodes itself.
   if (deployed.unconfigured && url !== undefined) return undefined;
   if (deployed.unconfigured) throw await offerNodeFiles(project, deployed.unconfigured.error, found, options);
@@ -168,8 +199,13 @@ async function askTools(
   });
   const given = Object.fromEntries(others.map(({ name, paths }) => [OPTION_KEYS[name], paths]));
   const replaced = others.map(({ name }) => name);
+  const kept = dropPrograms(deployed, replaced);
+  const [before, after] = [project.deployed, kept].map(({ launches }) =>
+    launches.flatMap((launch) => launch.files.map(({ path }) => path)),
+  );
+  const used = project.used.filter((path) => !before?.includes(path) || after?.includes(path));
   return {
-    project: { ...project, deployed: dropPrograms(deployed, replaced) },
+    project: { ...project, deployed: kept, used },
     rest: { ...options, ...given, patroni: undefined, cluster: undefined },
   };
 }
@@ -184,24 +220,24 @@ function listGiven(
   const kind = OPTION_KEYS[program];
   const ofOption = [options[kind] ?? []].flat();
   if (ofOption.length > 0 || !lacksFile(project.deployed, program)) return ofOption;
+  if (program === 'haproxy' && showsNoProxy(project)) return [];
   const used = new Set(project.used.map((path) => resolve(path)));
   return candidates.flatMap((one) =>
     one.kind === kind && one.isNamed && !used.has(resolve(one.path)) ? one.path : [],
   );
 }
 
-function describeDoubt({ path, why, doubt }: Left): Change[] {
-  const name = basename(path);
-  return doubt ? [{ at: `${path}:1`, was: name, why: `not read: ${why}`, kind: 'unread', name, ...doubt }] : [];
+function hidesCluster({ doubts }: LeftFile): boolean {
+  return doubts.some(({ kind, affects }) => kind === 'unread' && affects === 'cluster');
 }
 
 function describeNothing(
   paths: readonly string[],
-  all: readonly Left[],
+  all: readonly LeftFile[],
   hints: ReadonlyMap<string, string>,
 ): UsageError {
-  const rank = ({ doubt, path }: Left): number =>
-    doubt?.affects === 'cluster' ? 0 : hints.has(path) && !path.includes('.service') ? 1 : 2;
+  const rank = (file: LeftFile): number =>
+    hidesCluster(file) ? 0 : hints.has(file.path) && !file.path.includes('.service') ? 1 : 2;
   const left = all.toSorted((a, b) => rank(a) - rank(b));
   const [first] = left;
   const shown = left.slice(0, 5).map(({ path, why }) => `  ${path}: ${why}`);

@@ -20,6 +20,7 @@ import { detectProgram } from '../../registry.js';
 import { findUnitProxy } from '../proxy-units.js';
 import { DRILL_OPTION } from '../../../cluster/source/facts.js';
 import { findOtherProxy } from './other-proxies.js';
+import { isPostgresConf } from './postgres-conf.js';
 import { type Doubt, type FileKind, OPTION_KEYS, raiseDoubt } from './file-list.js';
 
 /**
@@ -50,11 +51,11 @@ const STARTS_PATRONI =
   /\b(PATRONI|SPILO)_[A-Z]|(image|repository|build|context|dockerfile):.*(patroni|spilo)(?!.exporter)|^[ \t]*(patroni|restapi):|patroni[\w-]*\.ya?ml/m;
 const OPERATOR = /zalan\.do|crunchydata\.com|pg(v2)?\.percona\.com|stackgres\.io/;
 const PROGRAM = /patroni|spilo|haproxy|pgbouncer|etcd|keepalived|vip.manager/i;
-const NOT_READ = /^postgresql\.conf$|^zoo\.cfg$|^consul.*\.(hcl|json)$/;
+const NOT_READ = /^zoo\.cfg$|^consul.*\.(hcl|json)$/;
 
 export type Recognition =
   /** `part`: YAML that may be one of the files in Patroni's configuration directory. `unit`: Patroni's. */
-  | { kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' | 'proxyUnit' }
+  | { kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' | 'proxyUnit' | 'postgresConf' }
   /** It may belong to a cluster. `hint` says how to get the files that it stands for. */
   | { why: string; hint?: string | undefined; doubt?: Doubt | undefined }
   | undefined;
@@ -70,6 +71,8 @@ export function recognise(name: string, text: string): Recognition {
       why: `a file of ${proxy}, a proxy that the audit does not run`,
       doubt: { affects: 'way', option: DRILL_OPTION },
     };
+  if (isPostgresConf(name, text)) return { kind: 'postgresConf' };
+  if (NOT_READ.test(name)) return { why: 'a kind of file that is not read' };
   const isYaml = YAML.name.test(name);
   if (isYaml || ANY_SIGN.test(text)) {
     const keys = keysOf(text);
@@ -98,7 +101,7 @@ export function recognise(name: string, text: string): Recognition {
   const isScript = SCRIPT.test(name) || /^#(!.*sh\b|cloud-config)/.test(text);
   if (inside)
     return { why: 'a script or a document with settings in it', doubt: isScript ? raiseDoubt(inside) : undefined };
-  return NOT_READ.test(name) ? { why: 'a kind of file that is not read' } : undefined;
+  return undefined;
 }
 
 /** Whether a user would expect to be told that a file of this name was not read. */

@@ -9,7 +9,7 @@ import { encodingError } from '../../../core/user-text.js';
 
 export interface Candidate extends Found {
   /** As in `Recognition`. `includer`: it may consist of includes. */
-  kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' | 'proxyUnit' | 'includer';
+  kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' | 'proxyUnit' | 'postgresConf' | 'includer';
   realPath: string;
   /** As `draftOf` gives it. */
   draft: string | undefined;

@@ -13,8 +13,10 @@ export interface Entry {
 }
 
 const SKIPPED = ['.git', '.hg', '.svn', 'node_modules'];
-/** By the files that mark it: a Python environment, a data directory, the results of a run and those of an audit. */
-const SKIPPED_WITH = [['pyvenv.cfg'], ['PG_VERSION'], ['history.ndjson'], ['request.json', 'stack.yaml']];
+/** By the files that mark it: a Python environment, the results of a run and those of an audit. */
+const SKIPPED_WITH = [['pyvenv.cfg'], ['history.ndjson'], ['request.json', 'stack.yaml']];
+/** All that counts in a data directory: the settings that Patroni does not write. */
+const NOT_OF_PATRONI = ['postgresql.auto.conf', 'postgresql.base.conf'];
 const MOST_ENTRIES = 200_000;
 /** Each kind of file shows what it is long before that. */
 const HEAD_BYTES = 128 * 1024;
@@ -28,9 +30,10 @@ export function walk(paths: readonly string[], leave: Leave): Entry[] {
   const [entries, links]: [Entry[], Entry[]] = [[], []];
   let count = 0;
   const visit = (root: string, below: string, realFolder: string): void => {
-    const children = childrenOf(join(root, below), leave);
+    let children = childrenOf(join(root, below), leave);
     const has = (name: string): boolean => children.some((one) => one.name === name);
     if (below !== '' && SKIPPED_WITH.some((marks) => marks.every(has))) return;
+    if (below !== '' && has('PG_VERSION')) children = children.filter(({ name }) => NOT_OF_PATRONI.includes(name));
     count += children.length;
     if (count > MOST_ENTRIES)
       throw new UsageError(`expected a folder with at most ${MOST_ENTRIES} files, got ${root}`, {
