@@ -9,6 +9,8 @@ export interface RouteRecord {
   /** What tells its endpoint for writes from the one for reads: a port of a proxy, or a wanted session attribute. */
   write: string;
   read: string;
+  /** The component that routes its reads, where they go past a pooler. */
+  readRouter?: string;
   /** The service that routes, which is the proxy of its `proxy-server` events; absent where none is known. */
   service?: string;
   /** Those that may take over its address, or that take the reads. */

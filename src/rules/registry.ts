@@ -31,6 +31,7 @@ import { recentFailsafe } from './kinds/recent-failsafe.js';
 import { nostreamWithoutArchive, REPLICATEFROM_RULES } from './kinds/replicatefrom.js';
 import { REST_CALLER_RULES } from './kinds/rest-callers.js';
 import { shortRetryTimeout } from './kinds/short-retry-timeout.js';
+import { pooledReads } from './kinds/pooled-reads.js';
 import { singleReadReplica } from './kinds/single-read-replica.js';
 import { slowCrashRecovery } from './kinds/slow-crash-recovery.js';
 import { slowFailover } from './kinds/slow-failover.js';
@@ -118,6 +119,7 @@ export const PROBLEMS: readonly Problem[] = [
   reading(['haproxy'], onEveryPort(deadReadPort)),
   reading(CLIENT_PATH, onEveryPort(wrongServers('read'))),
   onEveryPort(singleReadReplica, 'read'),
+  reading(['haproxy', 'pgbouncer'], pooledReads),
   reading(['haproxy'], onEveryPort(noLagLimit, 'read')),
   reading(['haproxy'], onEveryPort(shortProxyTimeouts)),
   onEveryPort(proxyMaxconn),

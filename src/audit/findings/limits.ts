@@ -2,6 +2,7 @@ import { wayOf } from '../../cluster/topology/programs/way.js';
 import { grouped } from '../../core/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../deployment/describe.js';
+import { describeAddedFilter, findFilteredPort } from '../../deployment/input/added-filter.js';
 import { describeOption, describeSubjects, isAssumption } from '../../rules/weigh/assumptions.js';
 import type { Standard } from '../../rules/weigh/standard.js';
 import { absentDrills } from '../drills/registry.js';
@@ -53,6 +54,7 @@ export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings
     ...(usersStack ? [] : limitsOfEntrance(standard)),
     ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
     ...limitsOfReleases(configuration, runs),
+    ...(findFilteredPort(input) && !usersStack ? [describeAddedFilter('add `--running haproxy=X.Y.Z`')] : []),
     ...(runs.length > 0 ? [method] : []),
     ...new Map(conditions.map(({ name, text }) => [name, text])).values(),
     ...groupedChanges(changes).map(
@@ -75,6 +77,10 @@ function limitsOfWal({ wal, imported }: Plan['input']): string[] {
     return ['No REST API has answered, so streams, slots and the WAL archive were not checked.'];
   return [...grouped(wal?.unread ?? [], ({ reason }) => reason)].map(([reason, same]) => {
     const members = formatList(same.map(({ member }) => member ?? 'the cluster'));
-    return `The slots and the WAL archive of ${members} were not checked: ${reason}.`;
+    const isOfCommits = same.map(({ part }) => part === 'commits');
+    if (!isOfCommits.includes(false))
+      return `The synchronous_commit in force on ${members} was not checked: ${reason}.`;
+    const also = isOfCommits.includes(true) ? ' Neither was the synchronous_commit in force.' : '';
+    return `The slots and the WAL archive of ${members} were not checked: ${reason}.${also}`;
   });
 }

@@ -92,7 +92,7 @@ export async function planDrills(
 ): Promise<DrillPlan> {
   if (state) refuseState(state, found.scope);
   const finished = earlier.map(({ name }) => name);
-  const usersStack = stackOfProject({ ...found, settings: { ...pickDcsSettings(read), ...found.settings } });
+  const usersStack = stackOfProject({ ...found, settings: { ...pickDcsSettings(read), ...found.settings } }, state);
   const objectives = { rtoMs: request.rtoMs, rpoMs: request.rpoMs };
   const ofCluster = await configurationOfCluster(usersStack, members, read);
   const configuration = { ...ofCluster, entrance: entranceOn(found, read && entranceOf(read)) };

@@ -21,7 +21,7 @@ export async function dryRunCommand(
   for (const line of project.routeNotes ?? []) log(line);
   const state = await stateOf(project);
   refuseState(state, project.scope);
-  const userStack = stackOfProject(project);
+  const userStack = stackOfProject(project, state);
   const jobs = await prepareJobs(
     { selected, names: selected },
     { ...(await resolveChoices(stack)), userStack, out: '' },

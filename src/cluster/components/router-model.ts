@@ -47,6 +47,8 @@ export interface RouterModel {
   movesAddress?: true;
   /** Whether it leads to the last leader until another member says that it leads, whatever the state of the last. */
   keepsLastLeader?: true;
+  /** Whether a new session may get a connection that it has opened long before. */
+  poolsConnections?: true;
   /** Whether it ends the sessions on a leader whose Patroni is silent. */
   endsSessions: boolean;
   /** Why sessions hang at it when a node falls silent, where it has no setting for that; as a clause. */

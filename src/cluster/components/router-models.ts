@@ -85,6 +85,12 @@ export function modelOf(router: string): RouterModel | undefined {
   return (ROUTER_MODELS as Readonly<Record<string, RouterModel>>)[router];
 }
 
+/** As `routerModelOf`, for the router that the reads take. */
+export function findReadRouter(config: { route?: RouteRecord | undefined } | null): RouterModel {
+  const route = routeOf(config);
+  return routerModelOf({ route: { ...route, router: route.readRouter ?? route.router } });
+}
+
 /**
  * The model of the router of a history.
  * @throws Error for a router that this version does not know.

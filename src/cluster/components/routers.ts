@@ -53,13 +53,15 @@ const ROUTERS: Readonly<Record<RouterName, Router>> = {
 export interface ClusterRoute extends RoutedNodes {
   name: string;
   router: Router;
+  /** The route that its reads take instead. */
+  ofReads?: ClusterRoute | undefined;
 }
 
 type Routed = Pick<Cluster, 'nodes' | 'topology' | 'network' | 'way'>;
 
 /** The routes of a stack, in the order of its topology. */
 function routesOf(cluster: Routed): ClusterRoute[] {
-  return Object.entries(cluster.topology.routes).map(([name, route]) => ({
+  const all = Object.entries(cluster.topology.routes).map(([name, route]) => ({
     name,
     route,
     router: ROUTERS[route.router],
@@ -67,6 +69,7 @@ function routesOf(cluster: Routed): ClusterRoute[] {
     network: cluster.network,
     way: cluster.way,
   }));
+  return all.map((one) => ({ ...one, ofReads: all.find(({ name }) => name === one.route.readsVia) }));
 }
 
 function nodesOf(cluster: Routed, { service, standbys }: TopologyRoute): StackNode[] {
@@ -111,7 +114,7 @@ export function endpointsOf(route: ClusterRoute): ReturnType<Router['endpoints']
       ? ends[use]
       : { ...ends[use], hosts: ends[use].hosts.map((one) => ({ ...one, needsTls })) };
   };
-  return { write: of('write'), read: of('read') };
+  return { write: of('write'), read: route.ofReads ? endpointsOf(route.ofReads).read : of('read') };
 }
 
 /** The router and the program in a node's container; null where the node does not route. */
@@ -195,5 +198,7 @@ function recordOf(route: ClusterRoute, client: Client): RouteRecord {
     ...(standbys === undefined ? {} : { standbys }),
     ...(hazard === undefined ? {} : { hazard }),
   };
-  return { name: route.name, router: route.router.name, ...route.router.describe(route), ...known, ...list };
+  const { ofReads } = route;
+  const reads = ofReads && { read: ofReads.router.describe(ofReads).read, readRouter: ofReads.router.name };
+  return { name: route.name, router: route.router.name, ...route.router.describe(route), ...reads, ...known, ...list };
 }

@@ -29,6 +29,7 @@ const routeSchema = z.strictObject({
     .describe("Clients connect to a virtual IP: the n-th address from the end of the stack's network."),
   write: endpointSchema,
   read: endpointSchema,
+  readsVia: z.string().optional().describe('The route that its reads take instead, past a pooler.'),
   client: z
     .literal('libpq')
     .optional()

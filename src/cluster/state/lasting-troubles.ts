@@ -1,5 +1,6 @@
 import { sleep } from '../../core/wait.js';
 import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
+import { summarizeCommits, type Commits } from './commits.js';
 import type { PartName, Slot, StateReading, Unread } from './reading.js';
 import { walTroublesIn, type WalTrouble } from './wal-troubles.js';
 
@@ -70,6 +71,7 @@ export interface WalReport {
   unread: Unread[];
   /** The primary's lasting ones; undefined if they were not read. */
   logicalSlots?: Slot[] | undefined;
+  commits?: Commits | undefined;
 }
 
 /** A subscription makes a slot pg_<oid>_sync_… only while it copies a table. */
@@ -94,7 +96,12 @@ export async function awaitWalReport(read: () => Promise<StateReading>, version?
     const dueMs = nowMs + Math.min(...doubtful.map(({ dueInMs }) => dueInMs));
     firstDueMs ??= dueMs;
     if (doubtful.length === 0 || nowMs >= firstDueMs || dueMs > firstDueMs + POLL_MS / 2)
-      return { troubles: lasting, unread: reading.unread, logicalSlots: listLogicalSlots(reading) };
+      return {
+        troubles: lasting,
+        unread: reading.unread,
+        logicalSlots: listLogicalSlots(reading),
+        commits: summarizeCommits(reading),
+      };
     await sleep(POLL_MS);
   }
 }

@@ -58,7 +58,9 @@ const DATABASES = 'SELECT datname FROM pg_database WHERE NOT datistemplate AND d
 
 /** The parts that one statement each tells. */
 export const SIMPLE_PARTS: {
-  [Name in Exclude<keyof ServerParts, 'configuration' | 'unlogged'>]: (query: Query) => Promise<ServerParts[Name]>;
+  [Name in Exclude<keyof ServerParts, 'configuration' | 'commits' | 'unlogged'>]: (
+    query: Query,
+  ) => Promise<ServerParts[Name]>;
 } = {
   server: async (query) => onlyRow(await query<Server>(SERVER)),
   slots: (query) => query<Slot>(SLOTS),

@@ -4,6 +4,7 @@ import { get, type HttpEndpoint } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { firstSuccess, within } from '../../core/wait.js';
 import { LEADER_ROLES } from '../components/patroni/client.js';
+import { readSkippingCommits } from './commits.js';
 import { readConfiguration } from './configuration.js';
 import { SIMPLE_PARTS, type Query } from './queries.js';
 import type { DcsState, MemberReading, PartName, StateReading, UnloggedRelation, Unread } from './reading.js';
@@ -24,7 +25,7 @@ export interface MemberAccess {
   connect: (database?: string) => Promise<SqlSession>;
 }
 
-const PARTS = { ...SIMPLE_PARTS, configuration: readConfiguration };
+const PARTS = { ...SIMPLE_PARTS, configuration: readConfiguration, commits: readSkippingCommits };
 const ALL_PARTS = [...Object.keys(PARTS), 'unlogged'] as PartName[];
 /** Sessions at a time with one server, which may have few to spare. */
 const DATABASES_AT_ONCE = 3;

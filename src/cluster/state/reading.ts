@@ -1,5 +1,6 @@
 import type { ProxySlots } from '../components/haproxy/slots.js';
 import type { Mapping } from '../components/patroni/values.js';
+import type { CommitSetting } from './commits.js';
 
 /**
  * What a cluster in use has beside its files, at one moment. A part that is absent was not read: it is unknown, never
@@ -85,6 +86,8 @@ export interface ServerParts {
   receiver: Receiver | null;
   archiver: Archiver;
   configuration: Configuration;
+  /** The settings with which commits skip the standby. */
+  commits: CommitSetting[];
   preparedTransactions: { gid: string; database: string }[];
   subscriptions: { name: string; database: string; isEnabled: boolean }[];
   jobs: Job[];

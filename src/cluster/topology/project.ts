@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { DCS_NAMES, DCS_OF_PODS } from '../components/dcs-models.js';
 import { PROXY_NAMES } from '../components/router-models.js';
 import { routesSchema } from '../components/topology-routes.js';
+import { commitsSchema } from '../state/commits.js';
 import type { Topology } from './topology.js';
 
 const port = z.int().min(1).max(65_535);
@@ -37,6 +38,7 @@ export const projectSchema = z
     user: z.string().describe('The user that the load logs in as.'),
     superuser: z.string().optional().describe('That of the probes and the tables, where it is another user.'),
     database: z.string(),
+    commits: commitsSchema.optional(),
   })
   .describe(
     "The user's own compose project, or cluster on hosts, as `--compose`, `--ssh` or `--kube` found it: written by the harness, for `replay`.",

@@ -27,6 +27,7 @@ import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../cluster/components/patroni/values.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';
 import { exposureOf, usesEtcd } from '../../verdict/measure/cluster/software.js';
+import { judgeCommits } from '../../cluster/state/commits.js';
 
 /** What the rules and the promises go by. Of a compose project, only the settings of the table are known. */
 export async function configurationOf(input: Input): Promise<TimedConfiguration> {
@@ -39,7 +40,9 @@ export async function configurationOf(input: Input): Promise<TimedConfiguration>
   const nodes = membersAt(topology.services);
   const { haproxy } = config;
   const { keepalived, vipManager } = findDeployment(input).virtualIp;
-  const written = writtenIn(stack, nodes, config.patroni.ttlMs);
+  const ofStack = writtenIn(stack, nodes, config.patroni.ttlMs);
+  const commits = input.wal?.commits ?? stack.project?.commits;
+  const written = { ...ofStack, commitsWait: judgeCommits(commits) ?? ofStack.commitsWait };
   return {
     patroni: config.patroni,
     version,
@@ -67,6 +70,7 @@ export async function configurationOf(input: Input): Promise<TimedConfiguration>
     knowsUnits: nodes.map((name) => stack.layout?.nodes[name]?.unit).some((unit) => unit && !unit.isContainer),
     isStandbyCluster: stack.layout?.isStandbyCluster,
     consumerSlot: consumerSlotOf(input),
+    skippingCommits: commits?.skipping,
     ...written,
   };
 }

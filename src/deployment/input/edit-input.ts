@@ -1,4 +1,5 @@
 import type { Edit } from '../../cluster/source/edit.js';
+import { isSetBySql } from '../../cluster/state/commits.js';
 import { editSource } from '../load.js';
 import { importSource } from '../sources/import-stack.js';
 import { checkedStack, withEdits } from './edit-stack.js';
@@ -10,7 +11,7 @@ const edited = new WeakMap<Input, Map<string, Promise<Input>>>();
 export function editInput(input: Input, edits: readonly Edit[]): Promise<Input> {
   if (edits.length === 0) return Promise.resolve(input);
   const [known, key] = [edited.get(input) ?? new Map<string, Promise<Input>>(), JSON.stringify(edits)];
-  const result = known.get(key) ?? loadEdited(input, edits);
+  const result = known.get(key) ?? loadEdited(applyToCommits(input, edits), edits);
   edited.set(input, known.set(key, result));
   return result;
 }
@@ -25,4 +26,13 @@ async function loadEdited(input: Input, edits: readonly Edit[]): Promise<Input> 
   // Without any file of a node, only the twin can take a node's setting.
   const ofTwin = edits.filter(({ of }) => of === 'node' && deployment.nodes.files.size === 0);
   return { ...input, imported, stack: ofTwin.length > 0 ? await withEdits(stack, ofTwin) : stack };
+}
+
+/** An edit of synchronous_commit replaces the value in force, unless SQL has set that. */
+function applyToCommits(input: Input, edits: readonly Edit[]): Input {
+  const { wal } = input;
+  const isEdited = edits.some((edit) => edit.of === 'dynamic' && edit.path.at(-1) === 'synchronous_commit');
+  if (!isEdited || !wal?.commits) return input;
+  const skipping = wal.commits.skipping.filter(isSetBySql);
+  return { ...input, wal: { ...wal, commits: skipping.length > 0 ? { ...wal.commits, skipping } : undefined } };
 }

@@ -4,6 +4,7 @@ import { parameterOf, type Files } from '../../deployment/files.js';
 import { caveat, requirement, type Precondition } from '../../deployment/fix.js';
 import { plural } from '../../core/units.js';
 import { type Problem, type Subject, fileRule } from '../rule.js';
+import { describeSkipping, listCommitEdits } from './skipping-commits.js';
 import { countStandbys, STANDBY_NAMES } from './standby-names.js';
 import { getProcedure } from '../../cluster/procedures/registry.js';
 
@@ -15,7 +16,7 @@ export const asynchronous: Problem = {
   name: 'asynchronous',
   warn: (subject) => {
     const { configuration, promises, objectives, files } = subject;
-    const { patroni, commitsWait, isStandbyCluster } = configuration;
+    const { patroni, commitsWait, skippingCommits = [], isStandbyCluster } = configuration;
     if (promises.keepsWrites || isStandbyCluster) return undefined;
     const hasNames = files?.nodes.some((node) => parameterOf(files, node, STANDBY_NAMES));
     const isManual = commitsWait !== false && hasNames;
@@ -27,7 +28,7 @@ export const asynchronous: Problem = {
     const isStrict = files && parseBoolean(files.dynamic['synchronous_mode_strict']) === true;
     const edits = [
       ...(patroni.synchronousMode ? [] : [setDynamic('synchronous_mode', true)]),
-      ...(commitsWait === false ? [setDynamic('postgresql.parameters.synchronous_commit', 'on')] : []),
+      ...(commitsWait === false ? listCommitEdits(skippingCommits) : []),
     ];
     return {
       title: 'A failover can lose acknowledged writes',
@@ -66,10 +67,9 @@ function requireTwoReplicas({ deployment }: Files): Precondition {
   return requirement('Two replicas stream.', !deployment.patroni.assumedCount);
 }
 
-function describeLoss({ configuration: { patroni }, objectives: { rpoMs } }: Subject): string {
-  const why = patroni.synchronousMode
-    ? 'synchronous_commit does not wait for a standby'
-    : 'replication is asynchronous';
+function describeLoss({ configuration: { patroni, skippingCommits = [] }, objectives: { rpoMs } }: Subject): string {
+  const setting = skippingCommits.length > 0 ? describeSkipping(skippingCommits) : 'synchronous_commit';
+  const why = patroni.synchronousMode ? `${setting} does not wait for a standby` : 'replication is asynchronous';
   const bound = rpoMs ? ', however old they are, since maximum_lag_on_failover limits bytes, not seconds' : '';
   return `${why}: a failover loses the writes that no replica has yet${bound}`;
 }

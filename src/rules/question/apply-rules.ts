@@ -13,6 +13,7 @@ import { listUntestedParts } from '../weigh/untested.js';
 import { applySet } from './apply-set.js';
 import { describeTimers } from './describe-fix.js';
 import { listFileDoubts } from './list-doubts.js';
+import { listProxyRemarks } from './list-proxy-remarks.js';
 import { listUnsaved } from './list-unsaved.js';
 import { findReachableRtoMs } from './reachable-rto.js';
 import { listAccepted, listUntested } from './list-untested.js';
@@ -42,7 +43,7 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
     settingLines: listSettingLines(question),
     timers: describeTimers(question),
     nodeNames: listNodeNames(question),
-    untested: [...(await listUnsaved(scenario, read.stack)), ...listUntested(question)],
+    untested: [...(await listUnsaved(scenario, read.stack)), ...listUntested(question), ...listProxyRemarks(question)],
     accepted: listAccepted(question),
   };
   // On a real cluster, each move would be one more switchover.

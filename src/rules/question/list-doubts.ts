@@ -1,5 +1,6 @@
 import { DRILL_OPTION } from '../../cluster/source/facts.js';
 import type { ClusterPart } from '../../cluster/topology/changes.js';
+import { formatList } from '../../deployment/describe.js';
 import { isAnswerable } from '../../deployment/input/answers.js';
 import type { FileDoubt } from '../../scenario/file/files-say.js';
 import { HARMS, type HarmKind } from '../../verdict/hazards/harms.js';
@@ -24,6 +25,7 @@ export function listFileDoubts(question: Question): FileDoubt[] {
     ...listOfWarnings(question),
     ...listOfLockOuts(question),
     ...listOfTimers(question),
+    ...listOfCommits(question),
   ];
 }
 
@@ -118,6 +120,16 @@ function listOfTimers(question: Question): FileDoubt[] {
     },
   ];
   return [{ reason, step, questions, affects: ['rto'], addsMs: assumed.ms, mayCause: [] }];
+}
+
+/** A member of a running cluster that has not told its synchronous_commit may let commits skip the standby. */
+function listOfCommits({ input, standard }: Question): FileDoubt[] {
+  const { unread = [] } = input.stack.project?.commits ?? {};
+  if (unread.length === 0 || standard.objectives.rpoMs !== 0) return [];
+  const reason = `The synchronous_commit of the server could not be read on ${formatList(unread)}.`;
+  const step = 'Give --dsn a login that every member accepts, and that has no synchronous_commit of its own.';
+  const questions = [{ text: `Do commits wait for a standby? ${reason}`, ifSo: { text: step } }];
+  return [{ reason, step, questions, affects: ['rpo'], mayCause: [] }];
 }
 
 /** Says what settles a doubt, in the form that `run` takes: a line of the file of answers. */

@@ -24,12 +24,14 @@ const FLAWLESS = leaderKill().events();
 const LIMITS = { rtoMs: 45_000, rpoMs: 0 };
 const SCREEN = { width: 80, color: false };
 const ASYNCHRONOUS = drop('synchronous_mode');
+/** The user's own, so that no result has to name ours. */
+const OWN_FILTER = replace(/$/g, '\n    filter trace quiet', 'haproxy.cfg');
 const LOOPBACK = replace('bind *:5000', 'bind 127.0.0.1:5000');
 
 function write(change: Change = (text) => text): string {
   const folder = mkdtempSync(join(tmpdir(), 'result-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeCluster(folder, { change });
+  writeCluster(folder, { change: all(change, OWN_FILTER) });
   return folder;
 }
 

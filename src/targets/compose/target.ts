@@ -17,6 +17,7 @@ import {
 } from '../shared/target.js';
 import { IN_PROJECT } from './effects.js';
 import type { UndoTarget } from '../../scenario/faults/undo/define-undo.js';
+import { readCommitState } from '../shared/state.js';
 
 const ALLOW = 'patroni-chaos.allow';
 /** For the answers of a project that runs. */
@@ -70,7 +71,7 @@ async function openProject(engine: Engine, options: ProjectOptions, context: Ope
     log(`compose project ${file.project}: ${found.lines.join(', ')}`);
     for (const note of found.routeNotes ?? []) log(note);
     const find = () => look(timeout('recovered'));
-    return { find, stack: stackOfProject(found), close, engine, images };
+    return { find, stack: stackOfProject(found, await readCommitState(found)), close, engine, images };
   } catch (error) {
     await close();
     throw error;

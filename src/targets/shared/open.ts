@@ -4,6 +4,7 @@ import type { NodeRef } from '../../infra/remote/remote.js';
 import { UsageError, ChaosError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
+import { readCommitState } from './state.js';
 
 /** The code of an error that may pass: a proxy lets servers in only after some good checks. */
 export const ROUTE_NOT_READY = 'ROUTE_NOT_READY';
@@ -57,7 +58,7 @@ export async function openRemote(cluster: RemoteCluster, context: OpenContext): 
   const unused = [first];
   return {
     find: async () => unused.pop() ?? withProxies(await awaitHealthy(find, signal)),
-    stack: stackOfProject(first),
+    stack: stackOfProject(first, await readCommitState(first)),
   };
 }
 

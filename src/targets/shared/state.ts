@@ -36,6 +36,12 @@ export async function readMemberState(
   return readState(await Promise.all(nodes.map((node) => reachMember(found, node))), { parts });
 }
 
+/** As `stateOf`, for what the members' synchronous_commit is. */
+export async function readCommitState(found: FoundProject): Promise<StateReading> {
+  const members = await Promise.all(patroniNodes(found).map((node) => reachMember(found, node)));
+  return readState(members, { parts: ['commits'] });
+}
+
 /** The ways to one member, as the superuser. */
 export async function reachMember(
   { description, credentials, needsTls }: FoundProject,

@@ -16,7 +16,8 @@ import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import type { ProjectDescription } from '../../cluster/topology/project.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { PlannedFault } from './plan.js';
-import type { DcsUsers, DeadRoutes } from '../../cluster/state/reading.js';
+import { summarizeCommits } from '../../cluster/state/commits.js';
+import type { DcsUsers, DeadRoutes, StateReading } from '../../cluster/state/reading.js';
 import type { TlsNeed } from '../../core/libpq/tls-need.js';
 
 /** Where a user's cluster runs. A target is one folder, and one row of `targets/registry.ts`. */
@@ -163,8 +164,12 @@ export interface LeaseContext {
   crash: (error: Error) => void;
 }
 
-/** The `stack` of a scenario that runs on what was found. */
-export function stackOfProject({ settings, ignored: changes, description: project }: FoundProject): Scenario['stack'] {
+/** The `stack` of a scenario that runs on what was found. `state` tells whether its commits wait. */
+export function stackOfProject(
+  { settings, ignored: changes, description }: FoundProject,
+  state?: StateReading,
+): Scenario['stack'] {
+  const project = { ...description, ...(state && { commits: summarizeCommits(state) }) };
   // Patroni's own defaults: what differs is in force, and asked for.
   return scenarioSchema.shape.stack.parse({ profile: 'production', settings, project, changes });
 }

@@ -6,6 +6,7 @@ import type { DcsInForce } from '../../history/effective-config.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { Software } from '../../cluster/components/known-bugs/bug.js';
 import type { Setting } from '../../cluster/source/edit.js';
+import type { Commits } from '../../cluster/state/commits.js';
 
 /** The slot of a twin's subscriber, which stands for the user's least protected logical slot. */
 export interface ConsumerSlot {
@@ -48,6 +49,8 @@ export interface Configuration {
   rewind?: 'rewinds' | 'clones' | 'off' | 'no-hints' | undefined;
   /** False with a synchronous_commit of `off` or `local`. */
   commitsWait?: boolean | undefined;
+  /** Of a running cluster: the settings in force because of which they do not. */
+  skippingCommits?: Commits['skipping'] | undefined;
   /** On every node that may lead. */
   hasWatchdog?: boolean | undefined;
   /** The least time by which a watchdog fires before the leader key expires. */

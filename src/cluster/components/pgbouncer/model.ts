@@ -8,6 +8,7 @@ import { LIBPQ_MODEL } from '../libpq/model.js';
 import type { ProxyModel } from '../process-model.js';
 import type { Polling, RouterModel, RoutingPolicy } from '../router-model.js';
 import { VIP_MANAGER_HAPROXY_MODEL, VIP_MANAGER_MODEL } from '../vip-manager/model.js';
+import { routeOf } from '../../../history/route.js';
 
 type PgbouncerConfig = NonNullable<EffectiveConfig['pgbouncer']>;
 type Attempt = ReturnType<RouterModel['attempt']>;
@@ -87,6 +88,12 @@ export const PGBOUNCER_HAPROXY_MODEL: RouterModel = {
   ...HAPROXY_MODEL,
   title: 'PgBouncer before HAProxy',
   hasView: false,
+  poolsConnections: true,
+  // Without an entry of their own, reads go where writes go.
+  readPolicy: (config) =>
+    routeOf(config).read === routeOf(config).write
+      ? HAPROXY_MODEL.writePolicy(config)
+      : HAPROXY_MODEL.readPolicy(config),
   routedBy: (config) => settingsIn(config).host,
   polling: (config) => addRetry(HAPROXY_MODEL.polling?.(config), settingsIn(config).serverLoginRetryMs),
   attempt: (config) => retry(settingsIn(config)),

@@ -9,6 +9,7 @@ const TITLES: Readonly<Record<Unread['part'], string>> = {
   receiver: 'the replication',
   archiver: 'the archiver',
   configuration: 'the settings',
+  commits: 'the value of synchronous_commit',
   drift: 'the configuration files',
   preparedTransactions: 'the prepared transactions',
   subscriptions: 'the subscriptions',
@@ -38,7 +39,7 @@ export const unread: StateKind = {
 function isAtStake({ part, member }: Unread, state: StateReading, impact: Impact): boolean {
   if (part === 'unlogged' && member === primaryOf(state)?.name) return impact.movesLead || impact.crashesLeader;
   const hit = [...impact.reloads, ...impact.disconnects];
-  return part !== 'archiver' && (member === undefined ? hit.length > 0 : hit.includes(member));
+  return part !== 'archiver' && part !== 'commits' && (member === undefined ? hit.length > 0 : hit.includes(member));
 }
 
 const placeOf = ({ database, member }: Unread): string => database ?? member ?? 'dcs';

@@ -1,3 +1,5 @@
+import { sectionsOf, valuesOf } from '../../components/haproxy/config-file.js';
+import { listenersOfStack } from '../../components/haproxy/listeners.js';
 import { LOAD_DATABASES, parsePgbouncerConfig } from '../../components/pgbouncer/config-file.js';
 import type { RouterName } from '../../components/router-models.js';
 import type { TopologyRoute } from '../../components/topology-routes.js';
@@ -33,7 +35,7 @@ const LIBPQ: TopologyRoute = {
 };
 
 /** The routes of a twin with the user's programs, that of the applications first. */
-export function routesOf(way: ClientPath, containers: readonly ProgramContainer[]): Routes {
+export function routesOf(way: ClientPath, containers: readonly ProgramContainer[], proxyFile = ''): Routes {
   const servicesOf = (programs: readonly Program[]): string[] =>
     containers.filter((one) => one.programs.some((own) => programs.some(isLike(own)))).map(({ name }) => name);
   const [proxies, poolers] = [servicesOf(way.proxies), servicesOf(way.poolers)];
@@ -45,15 +47,24 @@ export function routesOf(way: ClientPath, containers: readonly ProgramContainer[
   const nodes = way.upstream.filter((host) => host.startsWith('patroni'));
   const isPastProxy = nodes.length > 0 && configs.every(({ write }) => write?.port === USUAL_PORTS.postgres);
   const [router, hosts] = frontOf(way, isPastProxy ? [] : proxies, nodes);
+  const isReadPast = router === 'pgbouncer-haproxy' && !hasReads && hasPortForReads(proxyFile);
   const front: TopologyRoute = {
     router,
     ...servedBy(poolers),
     ...(isPoolerAtAddress && { vip: VIP_PLACE }),
     write: endpoint('pgbouncer'),
     read: { ...endpoint('pgbouncer'), ...(hasReads && { database: LOAD_DATABASES.read }) },
+    ...(isReadPast && { readsVia: 'haproxy' }),
     settings: { pgbouncerHost: hosts.join(',') },
   };
   return { pgbouncer: front, ...inner, libpq: LIBPQ };
+}
+
+/** Whether the user's haproxy.cfg has a port for reads that other hosts can reach. */
+function hasPortForReads(file: string): boolean {
+  const { write, read } = listenersOfStack(sectionsOf(file)) ?? {};
+  if (!read || read.back === write?.back) return false;
+  return valuesOf([read.front], 'bind').some(([address = '']) => !address.startsWith('127.'));
 }
 
 const isLike = (one: Program) => (other: Program) => one.program === other.program && one.host === other.host;

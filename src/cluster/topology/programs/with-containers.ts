@@ -43,7 +43,7 @@ export function withContainers(
   return {
     services: [...all.values()].map(([service]) => service),
     compose: Object.fromEntries([...all].map(([name, [, written]]) => [name, written])),
-    routes: withPoolerTls(routesOf(way, containers), stack),
+    routes: withPoolerTls(routesOf(way, containers, stack.haproxy), stack),
   };
 }
 

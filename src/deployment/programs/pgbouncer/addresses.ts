@@ -60,8 +60,6 @@ export interface Site extends Surroundings {
 export interface Upstream {
   hosts: string[];
   port: number;
-  /** HAProxy's port for reads, where `port` is one of HAProxy's. */
-  readPort?: number | undefined;
   /** The host of the HAProxy that the twin adds, in place of a balancer that no file describes. */
   balancer?: string;
   fate?: Fate | undefined;
@@ -157,17 +155,15 @@ function portsFor(
 ): Omit<Upstream, 'hosts'> {
   // The twin then has its own HAProxy.
   if (!haproxy || haproxy.hasUnreadCheck)
-    return { port: listener === haproxy?.write ? OUR_PROXY.port : OUR_PROXY.readPort, readPort: OUR_PROXY.readPort };
-  const { read, write } = haproxy;
-  const port = plan?.ports.get(listener.front)?.get(written) ?? written;
-  return { port, readPort: read === write ? undefined : plan?.ports.get(read.front)?.get(read.port) };
+    return { port: listener === haproxy?.write ? OUR_PROXY.port : OUR_PROXY.readPort };
+  return { port: plan?.ports.get(listener.front)?.get(written) ?? written };
 }
 
 const OUR_PROXY = { port: USUAL_PORTS.haproxy, readPort: USUAL_PORTS.haproxy + 1 };
 
 function throughBalancer({ spareHost }: Site): Upstream {
   const fate = guess('a balancer that follows the leader; the twin has an HAProxy of its own', '--haproxy FILE');
-  return { hosts: [addressStandIn(spareHost)], ...OUR_PROXY, balancer: spareHost, fate };
+  return { hosts: [addressStandIn(spareHost)], port: OUR_PROXY.port, balancer: spareHost, fate };
 }
 
 /** An address that no file has gets what would work there. Unless its port or its name tells, nothing is proved by that. */

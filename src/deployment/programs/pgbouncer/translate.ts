@@ -157,22 +157,14 @@ function printEntry(statement: Statement, context: Context): string[] {
   const { entries, note } = context;
   const entry = entries.find(({ name }) => name === statement.name);
   if (!entry) return [];
-  const { hosts, port, readPort, fate, use } = entry;
+  const { hosts, port, fate, use } = entry;
   const isFollowed = use !== 'aside' && entry.line === statement.line;
   note(entry.name, isFollowed && fate ? fate : STAND_IN);
   const written = entry.options.get('port') ?? '1';
   const isPort = Number.parseInt(written, 10) > 0 || placeholderIn(written) !== undefined;
   const rest = printOptions(statement, ['host', 'port', 'dbname'], context);
-  const line = (name: string, to: number): string =>
-    `${name} = host=${hosts.join(',')} port=${isPort ? to : HIDDEN} dbname=${LOAD_DATABASES.write} ${rest}`.trim();
-  const own = line(renameDatabase(entry.name, context), port);
-  if (use !== 'write' || entries.some((one) => one.use === 'read') || readPort === undefined) return [own];
-  note(`${entry.name}: reads`, {
-    why: "changed: the twin has a copy of this entry that leads to HAProxy's port for reads",
-    kind: 'data',
-    routine: false,
-  });
-  return [own, line(LOAD_DATABASES.read, readPort)];
+  const to = `host=${hosts.join(',')} port=${isPort ? port : HIDDEN} dbname=${LOAD_DATABASES.write}`;
+  return [`${renameDatabase(entry.name, context)} = ${to} ${rest}`.trim()];
 }
 
 /** Equal names stay equal. `*` takes every name that has no entry, and `pgbouncer` is reserved. */

@@ -24,7 +24,7 @@ export function readWal(cluster: RunningCluster, patronis: readonly Patroni[], d
     };
     return { name, rest: index === 0 ? cluster.rest : undefined, connect };
   });
-  return awaitWalReport(() => readState(members, { parts: WAL_PARTS }), cluster.versions.patroni);
+  return awaitWalReport(() => readState(members, { parts: [...WAL_PARTS, 'commits'] }), cluster.versions.patroni);
 }
 
 /** Returns the login of `--dsn`, or else that of the superuser in its Patroni's configuration. */

@@ -1,4 +1,4 @@
-import { routerModelOf } from '../../../cluster/components/router-models.js';
+import { findReadRouter } from '../../../cluster/components/router-models.js';
 import { routeOf } from '../../../history/route.js';
 import { hadNoReaders } from '../../measure/reads/reads.js';
 import { defineCheck, describeShortfall, fail, inconclusive, pass } from '../check.js';
@@ -33,7 +33,7 @@ export const readRouting = defineCheck({
   judge: ({ facts, misroutes, scenario }) => {
     if (hadNoReaders(facts)) return null;
     const { config } = facts;
-    const { title: router, describeEndpoint, readPolicy } = routerModelOf(config);
+    const { title: router, describeEndpoint, readPolicy } = findReadRouter(config);
     const endpoint = describeEndpoint(routeOf(config).read);
     const measured = `${plural(misroutes.readsOnPrimary, 'read')} on a primary`;
     if (!config) return inconclusive(`by the check of ${endpoint}`, measured, `the check of ${endpoint} is unknown`);

@@ -1,4 +1,4 @@
-import { routerModelOf } from '../../../cluster/components/router-models.js';
+import { findReadRouter } from '../../../cluster/components/router-models.js';
 import { isDcs } from '../../../cluster/components/dcs-models.js';
 import { Comparison } from '../../../core/comparison.js';
 import { formatBound } from '../../../core/units.js';
@@ -32,7 +32,7 @@ export function predictReadOutage(scenario: Scenario, facts: Facts): Replacement
     return allowAny('The figure for reads was written for our test cluster');
   if (!hasReadRoute(facts)) return allowAny('Your reads go to the leader, so they are down whenever writes are');
 
-  const router = routerModelOf(config);
+  const router = findReadRouter(config);
   const { text: check, replicasOnly } = router.readPolicy(config);
   const gone = new Set([
     ...beyondDcs.map(({ node }) => node),

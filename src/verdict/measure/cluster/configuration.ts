@@ -1,12 +1,7 @@
 import { isDcs, recordedDcs } from '../../../cluster/components/dcs-models.js';
 import { readTags } from '../../../cluster/components/patroni/tags.js';
-import {
-  isTruthy,
-  parseBoolean,
-  parseInteger,
-  scalarText,
-  sectionOf,
-} from '../../../cluster/components/patroni/values.js';
+import { isTruthy, parseBoolean, parseInteger, sectionOf } from '../../../cluster/components/patroni/values.js';
+import { judgeCommits, waitsForStandby } from '../../../cluster/state/commits.js';
 import { findPostgresqlMajor } from '../../../core/packages.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
@@ -36,13 +31,13 @@ export function configurationOfRun({
   };
 }
 
-/** What only the stack tells. That of a compose project tells nothing. */
+/** What only the stack tells. That of a running cluster tells only whether commits wait. */
 export function writtenIn(
   stack: Stack,
   nodes: readonly string[],
   ttlMs: number,
 ): Pick<Configuration, 'rewind' | 'commitsWait' | 'hasWatchdog' | 'watchdogMarginMs'> {
-  if (stack.project) return {};
+  if (stack.project) return { commitsWait: judgeCommits(stack.project.commits) };
   return {
     rewind: rewindOf(stack, nodes),
     commitsWait: nodes.every((node) => commitsWaitOn(stack, node)),
@@ -96,8 +91,7 @@ function rewindOf(stack: Stack, nodes: readonly string[]): Configuration['rewind
 }
 
 function commitsWaitOn({ postgresql, local }: Stack, node: string): boolean {
-  const value = local?.[node]?.parameters?.['synchronous_commit'] ?? postgresql?.['synchronous_commit'];
-  return parseBoolean(value) !== false && scalarText(value).toLowerCase() !== 'local';
+  return waitsForStandby(local?.[node]?.parameters?.['synchronous_commit'] ?? postgresql?.['synchronous_commit']);
 }
 
 /** PostgreSQL's default wal_sender_timeout. */

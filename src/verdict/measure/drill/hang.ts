@@ -58,7 +58,10 @@ export function neverAnsweredOf(analysis: Analysis): { count: number; bug?: stri
 /** The places where connections hung, without those that a bug of the test cluster explains. */
 export function listUnexcusedPlaces({ scenario, unanswered }: Analysis): Unanswered['places'] {
   // As in an audit, a bug of the test cluster's own HAProxy misses no RTO.
-  const ofTestCluster = scenario.stack.project || scenario.stack.versions?.['haproxy'] ? [] : [FROZEN_CONNECTIONS.id];
+  const { project, versions, settings } = scenario.stack;
+  // A twin has no workaround once the user has named a release that can have the bug.
+  const isOfUser = project !== undefined || versions?.['haproxy'] !== undefined || settings.haproxyWorkaround === false;
+  const ofTestCluster = isOfUser ? [] : [FROZEN_CONNECTIONS.id];
   const excusedBugs = scenario.expect.excusedBugs ?? ofTestCluster;
   return (unanswered?.places ?? []).filter(({ bug }) => bug === undefined || !excusedBugs.includes(bug));
 }

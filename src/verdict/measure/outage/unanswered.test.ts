@@ -56,6 +56,14 @@ describe('a connection without a timeout', () => {
     expect(causes).toMatchObject([{ check: 'never-answered', observed: `That is the known bug ${BUG}.` }]);
   });
 
+  it.for([
+    [{}, 'pass'],
+    [{ haproxyWorkaround: false }, 'fail'],
+  ] as const)('misses an RTO once a named release has taken the workaround away: %j', ([settings, verdict]) => {
+    const { checks } = judged(untimed(), {}, scenario({ userOptions: { rtoMs: 30_000 }, stack: { settings } }));
+    expect(checks.find(({ name }) => name === 'never-answered')?.verdict).toBe(verdict);
+  });
+
   it.each([
     ['just after it began', 200, 'pass', /since the virtual IP had left that host/],
     ['before it began', -2000, 'fail', /for an unknown reason/],

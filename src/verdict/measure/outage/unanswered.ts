@@ -1,6 +1,6 @@
 import type { FoundBug } from '../../../cluster/components/known-bugs/find.js';
 import { FROZEN_CONNECTIONS } from '../../../cluster/components/known-bugs/table.js';
-import { routerModelOf } from '../../../cluster/components/router-models.js';
+import { findReadRouter, routerModelOf } from '../../../cluster/components/router-models.js';
 import { isUpperLimit, type Comparison } from '../../../core/comparison.js';
 import { formatDuration, plural } from '../../../core/units.js';
 import type { ConnectAttempt, EffectiveConfig, ProxyServer, UntimedConnect } from '../../../history/events.js';
@@ -129,7 +129,7 @@ function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
   const isFrozen = outcome === 'unanswered' && freeze !== undefined;
   const leastMs = outcome !== 'unanswered' ? SPREAD_MS : freeze && !freeze.isInferred ? 0 : RETRY_MS;
   if (!config || !back || t - back.t < leastMs) return undefined;
-  const [record, router] = [routeOf(config), routerModelOf(config)];
+  const [record, router] = [routeOf(config), port === 'read' ? findReadRouter(config) : routerModelOf(config)];
   const where = `${route === undefined ? router.title : `route ${route}`} (${router.describeEndpoint(record[port])})`;
   const isInFault = analysis.injections.some((one) => one.beganMs <= startMs && startMs <= (one.healed?.t ?? Infinity));
   const leftMs = record[port].includes(':') ? strandedAtMs(attempt, facts) : undefined;

@@ -46,3 +46,26 @@ describe('a read-only answer to a writer', () => {
     expect(count(readOnly(cluster(), 'b', 5000))).toBe(0);
   });
 });
+
+describe('a read on a primary, in a new session', () => {
+  const POOLED = { name: 'pgbouncer', router: 'pgbouncer-haproxy', write: 'app', read: 'app_read' };
+  const isMisrouted = (route: object, node: string) => {
+    const builder = history()
+      .start()
+      .config({ route: route as never })
+      .primary('a', { from: 0, to: 60_000 }, 1)
+      .replica('b', { from: 0, to: 5000 }, 1)
+      .primary('b', { from: 5000, to: 60_000 }, 2)
+      .reads({ from: 50_000, to: 51_000, node, inRecovery: false });
+    const facts = indexFacts(builder.events(), { writesPerSecond: 100, readsPerSecond: 50 });
+    return misroutesOf(facts).misroutedReads.length > 0;
+  };
+
+  it('is no misroute through PgBouncer, which may have connected before the promotion', () => {
+    expect(isMisrouted(POOLED, 'b')).toBe(false);
+  });
+  it('is one on a node that was never a replica, and past the pooler', () => {
+    expect(isMisrouted(POOLED, 'a')).toBe(true);
+    expect(isMisrouted({ ...POOLED, read: '5001', readRouter: 'haproxy' }, 'b')).toBe(true);
+  });
+});

@@ -1,4 +1,4 @@
-import { routerModelOf } from '../../../cluster/components/router-models.js';
+import { findReadRouter, routerModelOf } from '../../../cluster/components/router-models.js';
 import type { Read, Write } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
 import { mayHaveHeldTheKey } from '../failover/leader.js';
@@ -52,12 +52,18 @@ export function misroutesOf(facts: Facts): Misroutes {
     return state?.inRecovery === false && state.sinceMs < routedMs - noticeMs - loopWaitMs;
   };
   const late = onPrimary.filter((read) => isLate(read, read.startMs));
+  // A pooler may have opened the connection of any session while the node was still a replica.
+  const isPooled = facts.config !== null && findReadRouter(facts.config).poolsConnections;
+  const findRoutedMs = ({ node = '', startMs, openedMs = startMs }: Read): number => {
+    const promotedMs = states.get(node)?.since(startMs)?.sinceMs ?? -Infinity;
+    return isPooled && promotedMs > -Infinity ? promotedMs : openedMs;
+  };
   return {
     writes,
     nodes: distinctNodes(writes, ({ node }) => node).sort(),
     readsOnPrimary: onPrimary.length,
     lateReadsOnPrimary: late,
-    misroutedReads: late.filter((read) => isLate(read, read.openedMs ?? read.startMs)),
+    misroutedReads: late.filter((read) => isLate(read, findRoutedMs(read))),
   };
 }
 

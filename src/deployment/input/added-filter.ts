@@ -1,0 +1,17 @@
+import { freezingPortsOf, UNFREEZING_FILTER } from '../../cluster/components/haproxy/freezing.js';
+import type { Input } from './input.js';
+
+/** The one repair that a twin makes to the user's haproxy.cfg. Naming the release ends it (`settingsForRelease`). */
+
+/** Returns a port on which the twin's filter hides a bug that the user's HAProxy may have. */
+export function findFilteredPort({ stack, running, imported }: Input): 'write' | 'read' | undefined {
+  // A stack file keeps a named release only as that of its twin.
+  const isNamed = running?.haproxy !== undefined || (!imported && stack.versions?.['haproxy'] !== undefined);
+  if (isNamed || stack.project || stack.settings.haproxyWorkaround === false) return undefined;
+  return freezingPortsOf(stack.haproxy, undefined)[0];
+}
+
+/** `step` names the release, as an imperative in lower case. */
+export function describeAddedFilter(step: string): string {
+  return `HAProxy 2.8 to 3.1 can freeze new connections with shutdown-sessions, and we added \`filter ${UNFREEZING_FILTER}\` against that. To test your release, ${step}.`;
+}

@@ -1,0 +1,49 @@
+import { describe, expect, it } from 'vitest';
+import type { Commits } from '../../cluster/state/commits.js';
+import { readInput } from '../../deployment/input/input.js';
+import { writeTree } from '../../deployment/sources/testing/write-tree.js';
+import { above, writeCluster, type Change } from '../testing/sample.js';
+import { warningsOf } from '../weigh/configuration.js';
+
+const OFF = above('max_connections', "synchronous_commit: 'off'");
+
+/** The sample in strict mode, as a running cluster that has told these values. */
+async function judge(commits: Partial<Commits>, change: Change = (text) => text) {
+  const folder = writeTree({});
+  writeCluster(folder, { change });
+  const wal = { troubles: [], unread: [], commits: { skipping: [], unread: [], ...commits } };
+  const input = { ...(await readInput({ paths: [folder] })), wal };
+  const find = async (edits = []) =>
+    (await warningsOf(input, { rpoMs: 0 }, edits)).find(({ about }) => about === 'asynchronous');
+  const warning = await find();
+  return { warning, after: warning && (await find(warning.fix?.edits as never)) };
+}
+
+describe('the synchronous_commit in force', () => {
+  it.for([
+    [{ file: 'postgresql.auto.conf' }, '`ALTER SYSTEM RESET synchronous_commit` and `SELECT pg_reload_conf()` on db2'],
+    [{ role: 'a"b', database: 'shop' }, '`ALTER ROLE "a""b" IN DATABASE "shop" RESET synchronous_commit`'],
+    [{ database: 'shop' }, '`ALTER DATABASE "shop" RESET synchronous_commit`'],
+    [{ role: '' }, '`ALTER ROLE ALL RESET synchronous_commit`'],
+  ] as const)('rules out an RPO of 0 against sound files: %j', async ([origin, step]) => {
+    const { warning } = await judge({ skipping: [{ member: 'db2', value: 'local', ...origin }] });
+    expect(warning?.rulesOut).toBe('rpo');
+    expect(warning?.text).toContain('synchronous_commit = local on db2');
+    expect(warning?.fix?.edits.map(({ of }) => of)).toEqual(['hand']);
+    expect(warning?.fix?.edits[0]?.value).toContain(step);
+  });
+
+  it("is mended in Patroni's configuration, if a file has set it", async () => {
+    const { warning, after } = await judge(
+      { skipping: [{ member: 'db1', value: 'off', file: 'postgresql.conf' }] },
+      OFF,
+    );
+    expect(warning?.fix?.edits).toMatchObject([{ of: 'dynamic', value: 'on' }]);
+    expect(after).toBeUndefined();
+  });
+
+  it('overrules the files only if every member has told it', async () => {
+    expect((await judge({}, OFF)).warning).toBeUndefined();
+    expect((await judge({ unread: ['db3'] }, OFF)).warning?.rulesOut).toBe('rpo');
+  });
+});
