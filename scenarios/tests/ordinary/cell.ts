@@ -41,7 +41,7 @@ export interface Setup {
   line: Line;
   sound: Readonly<Record<'leader-kill', Answer> & Partial<Record<Scenario, Answer>>>;
   /** It makes `leader-kill` fail. The deciding line is the changed one, unless `line` names another. */
-  mistake: Mistake;
+  mistake?: Mistake;
   /** Limits that the sound files miss because of their timers. */
   tight?: Partial<Record<Tight, Required<Omit<Answer, 'verdict'>>>>;
 }
@@ -67,17 +67,17 @@ export function listCells(table: Readonly<Record<string, Setup>>): Cell[] {
       setup,
       scenario: scenario as Scenario,
     })),
-    {
+    ...(mistake ? [mistake] : []).map((one): Cell => ({
       ...shared,
       name: `${setup}/mistake`,
       setup,
       scenario: 'leader-kill',
-      mistake,
+      mistake: one,
       verdict: 'fail',
-      outage: mistake.outage,
-      line: mistake.line ?? { file: mistake.file, text: mistake.to },
+      outage: one.outage,
+      line: one.line ?? { file: one.file, text: one.to },
       afterFix: sound['leader-kill'].verdict,
-    },
+    })),
     ...Object.entries(tight).map(([scenario, answer]): Cell => ({
       ...shared,
       ...answer,

@@ -251,6 +251,27 @@ const TABLE: Readonly<Record<string, Setup>> = {
       outage: [40, 71.5],
     },
   },
+  // No entry of PgBouncer leads to HAProxy's port for reads, so readers connect to HAProxy.
+  'pgbouncer-for-writes': {
+    limit: '--rto 45s',
+    router: 'pgbouncer-haproxy',
+    line: ttl(20),
+    // PgBouncer adds at most HAProxy's four attempts of 3 s each, and server_login_retry.
+    sound: { 'leader-kill': pass(18, 39.5) },
+  },
+  // No service of the project mounts haproxy.cfg.
+  'haproxy-beside-compose': {
+    limit: '--rto 45s',
+    router: 'haproxy',
+    line: ttl(30),
+    sound: { 'leader-kill': pass(23, 40.5) },
+    mistake: {
+      file: /haproxy\.cfg/,
+      from: 'inter 3s fall 3 rise 2',
+      to: 'inter 10s fall 3 rise 3',
+      outage: [40, 64.5],
+    },
+  },
   'two-synchronous': {
     limit: '--rto 45s',
     router: 'haproxy',
