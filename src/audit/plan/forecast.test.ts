@@ -39,7 +39,7 @@ it.for<[string, Change, string, string]>([
   ['sessions that time out', all(KEEPS_SESSIONS, replace('server 30m', 'server 40s')), 'unknown met met met', 'pass'],
   ['no fencing', UNFENCED, 'met met missed met', 'fail'],
   ['an unknown watchdog', drop('synchronous_mode|watchdog|mode: required'), 'met met unknown met', 'pass'],
-  ['no pg_rewind in strict mode', drop('use_pg_rewind'), 'unknown met met missed', 'fail'],
+  ['no pg_rewind in strict mode', drop('use_pg_rewind'), 'missed met met missed', 'fail'],
   ['no login for pg_rewind', all(CASES['hba-lacks-rewind'].change, drop('mode_strict')), 'met met met missed', 'fail'],
 ])('forecasts each objective with %s', async ([, change, states, verdict]) => {
   const result = await auditStatically({ change, objectives });

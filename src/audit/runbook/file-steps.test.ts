@@ -191,7 +191,7 @@ describe('an edit that no patch makes', () => {
     );
     const one = await carryOut(delayed);
     expect(one.patch).toBeNull();
-    expect(one.said).toMatch(/nofailover: true` on db3, at \S+patroni.yml:\d+ \(other nodes share the file/);
+    expect(one.said).toMatch(/nofailover: true` under tags on db3, at \S+patroni.yml:\d+ \(other nodes share the file/);
   });
 
   it('lists each file, and says why', async () => {

@@ -55,7 +55,7 @@ describe('a failed run', () => {
     ['causes/hba-differs-on-new-leader', {}, 'clients', /^379 of 380 .*pg_hba.conf rejects/, /^Let pg_hba[^.]*\. See/],
     ['causes/strict-loses-standby', {}, 'patroni2', /completes no commit/, /`synchronous_mode_strict`/],
     ['causes/check-port-blocked', {}, 'haproxy', /patroni2: DOWN L4TOUT/, /REST API it cannot reach/],
-    ['causes/watchdog-gone-after-reboot', {}, 'nodes', /Watchdog device is not usable/, /`watchdog.mode: required`/],
+    ['causes/watchdog-gone-after-reboot', {}, 'nodes', /Watchdog device is not usable/, /`mode: required` under watchdog/],
   ] as const)('shows the state of %s, and a remedy for it', ([file, change, row, text, remedy]) => {
     const result = replay(file, change);
     expect(result.verdict).toBe('fail');
