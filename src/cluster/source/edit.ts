@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import type { ProgramSetting } from '../components/bound.js';
 import type { ProxyEdit, ProxySetting, Sent } from '../components/haproxy/edit-file.js';
 import { NO_HTTP_CHECK } from '../components/haproxy/health-check.js';
 import type { Mapping } from '../components/patroni/values.js';
@@ -48,16 +49,16 @@ export type Edit =
   | ({ of: 'proxy' } & ProxyEdit)
   /** A key of the node's systemd unit, with times in seconds. `device` is that of its watchdog. */
   | { of: 'unit'; node: string; key: UnitKey; value: Value }
-  /** What a person has to do, as an imperative. `sets` has the settings that it names. */
-  | { of: 'hand'; value: string; sets?: Values };
+  /** What a person has to do, as an imperative. `sets` has the settings that it names, and `setting` the one whose lines change. */
+  | { of: 'hand'; value: string; sets?: Values; setting?: ProgramSetting };
 
 /** The edits that change what the user has written. */
 export function changing(edits: readonly Edit[]): Edit[] {
   return edits.filter((edit) => !('isRestated' in edit));
 }
 
-export function byHand(remedy: string): Edit {
-  return { of: 'hand', value: remedy };
+export function byHand(remedy: string, setting?: ProgramSetting): Edit {
+  return { of: 'hand', value: remedy, ...(setting && { setting }) };
 }
 
 /** "`mode: required` under watchdog". Typed as it reads, a key with dots would be another key, which Patroni ignores. */

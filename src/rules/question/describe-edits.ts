@@ -82,7 +82,13 @@ function findPath(edit: DynamicEdit, { imported, stackFile }: Input): readonly s
   return paths.find((path) => valueAt(written, path) !== undefined) ?? usual ?? edit.path;
 }
 
-export function describeDynamicPlace(edit: DynamicEdit, input: Input): string {
+/** Returns the key of a dynamic setting as the user types it, and where it goes. */
+export function locateDynamic(name: string, input: Input): { key: string; place: string } {
+  const edit = { of: 'dynamic', path: [name], value: 0 } as const;
+  return { key: findPath(edit, input).at(-1) ?? name, place: describeDynamicPlace(edit, input) };
+}
+
+function describeDynamicPlace(edit: DynamicEdit, input: Input): string {
   const initial = listBootstrapLines(input, edit.path);
   const lines = listLines(input, edit);
   const files = lines.filter((line) => initial.includes(line)).map(dropLine);

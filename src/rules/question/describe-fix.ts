@@ -5,14 +5,16 @@ import { formatList } from '../../deployment/describe.js';
 import { listTexts, type Precondition } from '../../deployment/fix.js';
 import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';
 import { labelOf } from '../../deployment/input/input.js';
-import type { FilesSay, FixAdvice } from '../../scenario/file/files-say.js';
+import { nameSettingKey, type FilesSay, type FixAdvice } from '../../scenario/file/files-say.js';
 import { formatBound } from '../../core/units.js';
+import { DYNAMIC_SETTINGS } from '../../verdict/model/timer-changes.js';
 import type { Warning } from '../rule.js';
 import { describeAssumption } from '../weigh/assumptions.js';
 import { listBlamedLines } from './blamed-lines.js';
-import { describeDynamicPlace, describeEdits } from './describe-edits.js';
+import { describeEdits, locateDynamic } from './describe-edits.js';
 import type { Question } from './question.js';
 import { isOfTimers } from './reachable-rto.js';
+import { listSettingLines } from './setting-lines.js';
 
 /** Returns a warning's fix as the user carries it out: in every file, for a trial, and on the running cluster. */
 export function describeFix(warning: Warning, question: Question): FixAdvice {
@@ -31,7 +33,14 @@ export function describeFix(warning: Warning, question: Question): FixAdvice {
   const set = input.stack.project ? [] : fix.edits.flatMap(formatSetOption);
   const edits = changing(fix.edits);
   return {
-    changes: [...describeEdits(edits, listBlamedLines(warning, question), input), ...raise],
+    changes: [
+      ...describeEdits(
+        edits.map((edit) => addLines(edit, edits, question)),
+        listBlamedLines(warning, question),
+        input,
+      ),
+      ...raise,
+    ],
     edits,
     ...(rtoMs && { rtoMs }),
     checkFirst: listWith('unverified', 'checked-by-steps'),
@@ -44,11 +53,18 @@ export function describeFix(warning: Warning, question: Question): FixAdvice {
   };
 }
 
+/** The lines of the cause fit only one edit, so each of several steps by hand gets those of its own setting. */
+function addLines(edit: Edit, all: readonly Edit[], question: Question): Edit {
+  if (edit.of !== 'hand' || !edit.setting || all.length === 1) return edit;
+  const lines = listSettingLines(question)[nameSettingKey(edit.setting)];
+  return lines ? { ...edit, value: `${edit.value} (${formatList(lines)})` } : edit;
+}
+
 /** Returns what the judge needs to word a fix of Patroni's timers, whose values only the run can tell. */
 export function describeTimers(question: Question): NonNullable<FilesSay['timers']> {
   const edit = { of: 'dynamic', path: ['ttl'], value: 0 } as const;
   return {
-    place: describeDynamicPlace(edit, question.input),
+    keys: Object.fromEntries(DYNAMIC_SETTINGS.map((name) => [name, locateDynamic(name, question.input)])),
     apply: describeEnactment(edit, [edit], question),
     dcsElectionMs: question.standard.configuration.dcsElectionMs,
   };

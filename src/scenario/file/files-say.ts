@@ -103,7 +103,11 @@ export const filesSaySchema = z
       .optional()
       .describe('The lines that set a limit or a timer.'),
     timers: z
-      .strictObject({ place: z.string(), apply: z.array(z.string()), dcsElectionMs: z.number().optional() })
+      .strictObject({
+        keys: z.record(z.string(), z.strictObject({ key: z.string(), place: z.string() })),
+        apply: z.array(z.string()),
+        dcsElectionMs: z.number().optional(),
+      })
       .optional()
       .describe("Where Patroni's timers are set, what puts them in force, and the election that they must outlast."),
     nodeNames: z.record(z.string(), z.string()).optional().describe("The user's name for each node: patroni1: db1."),

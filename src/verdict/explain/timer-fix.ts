@@ -2,6 +2,7 @@ import type { ProgramSetting } from '../../cluster/components/bound.js';
 import { recordedDcs } from '../../cluster/components/dcs-models.js';
 import { formatSetPair } from '../../cluster/components/patroni/further-settings.js';
 import type { Edit } from '../../cluster/source/edit.js';
+import { grouped } from '../../core/grouped.js';
 import { formatBound, formatDuration } from '../../core/units.js';
 import { formatList, sentence } from '../../core/words.js';
 import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
@@ -10,7 +11,7 @@ import { promisesOf } from '../hazards/promises.js';
 import type { Analysis } from '../measure/analysis.js';
 import { configurationOfRun } from '../measure/cluster/configuration.js';
 import { adviseOnTimers, findWorstMs, roundUpRtoMs, type TimedOutage, type TimerAdvice } from '../model/adviser.js';
-import { failOverOnCrash, joinChanges, type TimedCluster, type TimerChange } from '../model/timer-changes.js';
+import { failOverOnCrash, joinChanges, type TimedCluster } from '../model/timer-changes.js';
 import { timeCrashFailover } from './timed-outages.js';
 
 /** The adviser's answer for the outages of a run, as a fix. */
@@ -94,7 +95,7 @@ function describeAdvice({ changes, worstMs }: TimerAdvice, nowMs: number, { scen
   const outage = { nowMs, worstMs };
   if (changes.length === 0) return { changes: [], outage, manual };
   return {
-    changes: [...describeChanges(changes, edits, scenario), gain],
+    changes: [...describeChanges(edits, scenario), gain],
     edits,
     outage,
     checkFirst: listTexts('unverified'),
@@ -113,24 +114,27 @@ function describeAdvice({ changes, worstMs }: TimerAdvice, nowMs: number, { scen
 }
 
 /** One sentence for each program. Patroni comes last, since its shorter timers can need the DCS's. */
-function describeChanges(
-  changes: readonly TimerChange[],
-  edits: readonly Edit[],
-  { filesSay }: Analysis['scenario'],
-): string[] {
+function describeChanges(edits: readonly Edit[], { filesSay }: Analysis['scenario']): string[] {
   const addLines = (text: string, settings: readonly ProgramSetting[]): string => {
     const lines = [...new Set(settings.flatMap((one) => findSettingLines(filesSay, one)))];
     return sentence(lines.length > 0 ? `${text} (${formatList(lines)})` : text);
   };
-  const ofHand = changes.flatMap(({ edits: [edit], setting }) =>
-    edit?.of === 'hand' ? addLines(edit.value, setting ? [setting] : []) : [],
+  const ofHand = edits.flatMap((edit) =>
+    edit.of === 'hand' ? addLines(edit.value, edit.setting ? [edit.setting] : []) : [],
   );
   const options = edits.filter((edit) => edit.of === 'proxy');
   const ofProxy = addLines(
     `give each server of HAProxy's port for writes \`${options.map(({ option, value }) => `${option} ${value}`).join(' ')}\``,
     options.map(({ option }) => ({ program: 'HAProxy', name: option })),
   );
-  const values = edits.flatMap((edit) => (edit.of === 'dynamic' ? `\`${edit.path.join('.')}: ${edit.value}\`` : []));
-  const ofPatroni = `Set ${formatList(values)} ${filesSay?.timers?.place ?? "in Patroni's dynamic configuration"}.`;
-  return [...ofHand, ...(options.length > 0 ? [ofProxy] : []), ...(values.length > 0 ? [ofPatroni] : [])];
+  const values = edits.flatMap((edit) => {
+    if (edit.of !== 'dynamic') return [];
+    const name = edit.path.join('.');
+    const { key = name, place = "in Patroni's dynamic configuration" } = filesSay?.timers?.keys[name] ?? {};
+    return { place, text: `\`${key}: ${edit.value}\`` };
+  });
+  const ofPatroni = [...grouped(values, ({ place }) => place)].map(
+    ([place, same]) => `Set ${formatList(same.map(({ text }) => text))} ${place}.`,
+  );
+  return [...ofHand, ...(options.length > 0 ? [ofProxy] : []), ...ofPatroni];
 }

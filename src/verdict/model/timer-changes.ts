@@ -1,4 +1,3 @@
-import type { ProgramSetting } from '../../cluster/components/bound.js';
 import type { DcsModel } from '../../cluster/components/dcs.js';
 import { predictMasterDownMs } from '../../cluster/components/keepalived/master-down.js';
 import type { VrrpTimers } from '../../cluster/components/keepalived/vrrp-timers.js';
@@ -21,8 +20,6 @@ interface Precondition {
 export interface TimerChange {
   name: 'pooler' | 'admission' | 'drop' | 'address' | 'election' | 'patroni' | 'fail-over';
   edits: readonly Edit[];
-  /** The setting whose lines a change by hand refers to. */
-  setting?: ProgramSetting;
   apply: (config: EffectiveConfig) => EffectiveConfig;
   /** Its risk and effort, beside those of the others. */
   price: number;
@@ -41,6 +38,9 @@ export interface TimedCluster {
   /** The HAProxy of `config` is one that we have added. */
   isProxyOurs?: boolean | undefined;
 }
+
+/** The keys of Patroni's dynamic configuration that a change can set. */
+export const DYNAMIC_SETTINGS = ['ttl', 'loop_wait', 'retry_timeout', 'failsafe_mode', 'primary_start_timeout'];
 
 /** The pause of a check, or of a pooler, after a change. */
 const QUICK_MS = 1000;
@@ -112,8 +112,12 @@ function retrySooner({ pgbouncer, pooler }: EffectiveConfig): TimerChange | unde
   if (Math.max(pgbouncer?.serverLoginRetryMs ?? 0, pooler?.loginRetryMs ?? 0) <= QUICK_MS) return undefined;
   return {
     name: 'pooler',
-    edits: [byHand('set `server_login_retry = 1` under [pgbouncer], and reload PgBouncer')],
-    setting: { program: 'PgBouncer', name: 'server_login_retry' },
+    edits: [
+      byHand('set `server_login_retry = 1` under [pgbouncer], and reload PgBouncer', {
+        program: 'PgBouncer',
+        name: 'server_login_retry',
+      }),
+    ],
     apply: (config) => ({
       ...config,
       ...(config.pgbouncer && { pgbouncer: { ...config.pgbouncer, serverLoginRetryMs: QUICK_MS } }),
@@ -194,8 +198,7 @@ function moveSooner({ vip }: EffectiveConfig): TimerChange | undefined {
   const step = `give keepalived on all hosts ${formatList(values)}, and reload them${changesAdverts ? ' together' : ''}`;
   return {
     name: 'address',
-    edits: [byHand(step)],
-    setting: { program: 'keepalived', name: 'interval' },
+    edits: [byHand(step, { program: 'keepalived', name: 'interval' })],
     apply: (config) => ({ ...config, vip: { ...config.vip, ...quick } }),
     price: 4,
     costs: [
@@ -221,8 +224,7 @@ function electSooner({ dcs, dcsElectionMs = 0 }: TimedCluster): TimerChange | un
   if (quickerElection === undefined || dcsElectionMs <= findQuickElectionMs(dcs)) return undefined;
   return {
     name: 'election',
-    edits: [byHand(quickerElection)],
-    setting: { program: dcs.title, name: electionSetting },
+    edits: [byHand(quickerElection, { program: dcs.title, name: electionSetting })],
     apply: (config) => {
       const { electionMs: _electionMs, raftMultiplier: _multiplier, isUnread: _isUnread, ...kept } = config.dcs ?? {};
       return { ...config, dcs: kept };
