@@ -29,7 +29,7 @@ it.for(CELLS.map((cell) => [cell.name, cell] as const))('%s', async ([name, cell
 
   const { retry } = await commandsOf(result, await findScenario(cell.scenario));
   assert(retry, `the result has no command to try its fix:\n${stdout}`);
-  expect(stdout).toContain(retry);
+  expect(stdout.replaceAll(/\\\n */g, '')).toContain(retry);
   const fixes = result.causes?.flatMap((cause) => cause.fixes ?? []) ?? [];
   // The limit may not be met by raising it.
   expect(fixes.flatMap(({ rtoMs }) => rtoMs ?? [])).toEqual([]);

@@ -57,10 +57,13 @@ function allowForDrop(outage: TimedOutage, analysis: Analysis): TimedOutage {
   const loop = terms.find(({ name }) => name === 'leader-loop');
   if (!loop || !router.polling?.(config)) return outage;
   const checks = createTerm('router-checks', predictionInput(analysis, config, 'crash-in-place'));
-  const findDropMs = (one: EffectiveConfig): number => router.untilGivenUp(one, 'refused').minMs;
   const hasRun = terms.some(({ name }) => name === checks.name);
+  // Patroni's REST API is silent until its HA loop has noticed the crash. During the recovery it answers with 503.
   const mayDrop = (one: EffectiveConfig): boolean =>
-    one === config ? hasRun : loop.longestMs(one) + restMs > findDropMs(one);
+    one === config
+      ? hasRun
+      : loop.longestMs(one) + restMs > router.untilGivenUp(one, 'silent').minMs ||
+        restMs > router.untilGivenUp(one, 'refused').minMs;
   const ifDropped: Term = { ...checks, longestMs: (one) => (mayDrop(one) ? checks.longestMs(one) : 0) };
   return { ...outage, terms: [...terms.filter(({ name }) => name !== checks.name), ifDropped] };
 }

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { judge } from '../judge/judge.js';
+import { scenario } from '../judge/testing/cases.js';
 import { askWorstCase, FAULT_MS, timeOutage, type Timing } from '../judge/testing/timed-outage.js';
 
 function findFix(rtoMs: number, timing: Timing = {}, builder = timeOutage(timing)) {
@@ -41,6 +42,7 @@ it('leaves ttl alone after a switchover', () => {
 
 it('shortens loop_wait where Patroni was slow to notice a crash', () => {
   expect(listEdits(8000, ...crash(400))).toEqual(['loop_wait=5']);
+  expect(listEdits(9000, ...crash(1400))).toEqual(['loop_wait=5']);
 });
 
 it('risks writes only for a recovery that alone misses the limit', () => {
@@ -84,4 +86,37 @@ it('offers no ttl without room for three retries, and a fix is enough or names a
     [{ loop: 2, retry: 9 }, 10],
   ];
   fc.assert(property, { seed: 1, numRuns: 20, examples });
+});
+
+it('shortens the checks of a silent server too, once a shorter ttl no longer hides them', () => {
+  const slowDrop = { config: { haproxy: { fall: 5, timeoutCheckMs: 3000 } } };
+  expect(listEdits(29_000)).not.toContain('inter');
+  expect(listEdits(29_000, slowDrop)).toContain('inter');
+});
+
+it('names the shortest safe timers where a run has no limit', () => {
+  const asked = scenario({}, { leader: 'any', writeOutage: 'any', timeline: 'any' });
+  const { quickest } = judge(asked, timeOutage({ config: { patroni: { retryTimeoutMs: 5000 } } }).events()).timings;
+  expect(quickest?.set).toEqual(['ttl=20', 'loop_wait=5']);
+});
+
+it("shortens PgBouncer's pause after a restart of its server, if its errors show that pause", () => {
+  const step = { fault: 'restart', target: 'haproxy', hold: '20s' };
+  const config = {
+    route: { name: 'pgbouncer', router: 'pgbouncer-haproxy', write: 'rw', read: 'ro' },
+    pgbouncer: { host: 'haproxy', serverLoginRetryMs: 15_000 },
+  };
+  const timing = { step, node: 'haproxy', config, keyGone: null, firstWrite: 15_000 };
+  const failWith = (message: string) => {
+    const events = timeOutage(timing)
+      .primary('patroni1', { from: 1000, to: 30_000, every: 500 }, 1)
+      .events()
+      .map((event) => (event.kind === 'write' && event.outcome !== 'ok' ? { ...event, message } : event));
+    const asked = scenario({ steps: [step] }, { leader: 'stays', writeOutage: '< 10s', timeline: 'any' });
+    return judge(asked, events).causes?.[0]?.fixes?.find(({ outage }) => outage)?.edits;
+  };
+  expect(failWith('server login has been failing (server_login_retry)')).toMatchObject([
+    { setting: { name: 'server_login_retry' } },
+  ]);
+  expect(failWith('connection refused')).toBeUndefined();
 });
