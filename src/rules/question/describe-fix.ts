@@ -63,8 +63,13 @@ function addLines(edit: Edit, all: readonly Edit[], question: Question): Edit {
 /** Returns what the judge needs to word a fix of Patroni's timers, whose values only the run can tell. */
 export function describeTimers(question: Question): NonNullable<FilesSay['timers']> {
   const edit = { of: 'dynamic', path: ['ttl'], value: 0 } as const;
+  const { place } = locateDynamic('ttl', question.input);
+  const others = DYNAMIC_SETTINGS.map((name) => [name, locateDynamic(name, question.input)] as const).filter(
+    ([name, one]) => one.key !== name || one.place !== place,
+  );
   return {
-    keys: Object.fromEntries(DYNAMIC_SETTINGS.map((name) => [name, locateDynamic(name, question.input)])),
+    place,
+    ...(others.length > 0 && { keys: Object.fromEntries(others) }),
     apply: describeEnactment(edit, [edit], question),
     dcsElectionMs: question.standard.configuration.dcsElectionMs,
   };

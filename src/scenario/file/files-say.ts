@@ -104,7 +104,11 @@ export const filesSaySchema = z
       .describe('The lines that set a limit or a timer.'),
     timers: z
       .strictObject({
-        keys: z.record(z.string(), z.strictObject({ key: z.string(), place: z.string() })),
+        place: z.string(),
+        keys: z
+          .record(z.string(), z.strictObject({ key: z.string(), place: z.string() }))
+          .optional()
+          .describe('The settings that have another name or place, as in a stack file.'),
         apply: z.array(z.string()),
         dcsElectionMs: z.number().optional(),
       })

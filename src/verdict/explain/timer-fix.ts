@@ -130,7 +130,8 @@ function describeChanges(edits: readonly Edit[], { filesSay }: Analysis['scenari
   const values = edits.flatMap((edit) => {
     if (edit.of !== 'dynamic') return [];
     const name = edit.path.join('.');
-    const { key = name, place = "in Patroni's dynamic configuration" } = filesSay?.timers?.keys[name] ?? {};
+    const { place: usual = "in Patroni's dynamic configuration", keys } = filesSay?.timers ?? {};
+    const { key = name, place = usual } = keys?.[name] ?? {};
     return { place, text: `\`${key}: ${edit.value}\`` };
   });
   const ofPatroni = [...grouped(values, ({ place }) => place)].map(
