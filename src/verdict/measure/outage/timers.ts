@@ -227,6 +227,8 @@ function measureCrashNotice(
   const line = facts.logs.find(
     ({ node, tag, t }) => node === causedBy.node && t > struckMs && NOTICED_CRASH.includes(tag),
   );
+  // A stall just before the crash is over before Patroni has noticed anything.
+  if (line && line.t - line.unc > outage.toMs) return undefined;
   const noticedMs = Math.min(line?.t ?? Infinity, milestones.T3?.atMs ?? Infinity, outage.toMs);
   return measure('leader-loop', seen, struckMs, noticedMs);
 }
