@@ -214,7 +214,7 @@ function describePath({ title, harm, blocked, rulesOut, restsOn }: Path): Found[
       rulesOut,
       restsOn: blocked.some(({ isCertain }) => isCertain) ? restsOn : OUTER_NAMES,
       fix: {
-        edits: remedies.map(byHand),
+        edits: remedies.map((remedy) => byHand(remedy)),
         preconditions: [caveat('No script connects the containers to a further network.')],
         cost: RECREATES,
       },

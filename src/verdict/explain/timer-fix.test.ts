@@ -124,7 +124,7 @@ it("shortens PgBouncer's pause after a restart of its server, if its errors show
 it("counts the leader's HA loop once if writes have stalled just before the crash", () => {
   const [timing, builder] = crash(400);
   const stalled = builder.without(({ kind, t }) => kind === 'write' && t > FAULT_MS - 700 && t < FAULT_MS - 100);
-  const { outages = [] } = judge(
+  const { outages } = judge(
     askWorstCase(8000, timing),
     stalled.fails({ from: FAULT_MS - 600, to: FAULT_MS - 100, every: 100 }).events(),
   );
