@@ -98,6 +98,8 @@ export interface EffectiveConfig extends Base, ProgramsInForce {
     raceBackoffMs?: number;
     /** PostgreSQL's wal_receiver_status_interval, where the stack sets it. */
     statusIntervalMs?: number;
+    /** PostgreSQL's wal_sender_timeout, where a fix would shorten it. No history has it. */
+    senderTimeoutMs?: number;
     /** Running replicas whose tags keep them from confirming a commit in strict mode. Only `watch` records it. */
     unconfirmingReplicas?: number;
   };

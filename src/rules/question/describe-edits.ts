@@ -84,7 +84,7 @@ function findPath(edit: DynamicEdit, { imported, stackFile }: Input): readonly s
 
 /** Returns the key of a dynamic setting as the user types it, and where it goes. */
 export function locateDynamic(name: string, input: Input): { key: string; place: string } {
-  const edit = { of: 'dynamic', path: [name], value: 0 } as const;
+  const edit = { of: 'dynamic', path: name.split('.'), value: 0 } as const;
   return { key: findPath(edit, input).at(-1) ?? name, place: describeDynamicPlace(edit, input) };
 }
 

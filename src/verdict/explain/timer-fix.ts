@@ -49,7 +49,11 @@ export function findQuickestTimers(outages: readonly TimedOutage[], analysis: An
   return advice?.changes.length ? describeAdvice(advice, Math.max(...outages.map(findWorstMs)), analysis) : undefined;
 }
 
-function findCluster({ facts: { config, start }, scenario }: Analysis): TimedCluster | undefined {
+function findCluster({
+  facts: { config, start, patroniNodes },
+  scenario,
+  routeOutages,
+}: Analysis): TimedCluster | undefined {
   if (!config || !start) return undefined;
   const { model } = recordedDcs(start.nodes);
   return {
@@ -58,6 +62,9 @@ function findCluster({ facts: { config, start }, scenario }: Analysis): TimedClu
     patroniVersion: start.versions.patroni,
     dcsElectionMs: scenario.filesSay?.timers?.dcsElectionMs ?? model.timing.election?.(config.dcs),
     isProxyOurs: hasAddedProxy(scenario.stack),
+    hasLostOnlyStandby:
+      patroniNodes.length === 2 &&
+      routeOutages[0].records.some(({ timers }) => timers.some(({ name }) => name === 'standby-key')),
   };
 }
 

@@ -18,7 +18,7 @@ interface Precondition {
 }
 
 export interface TimerChange {
-  name: 'pooler' | 'admission' | 'drop' | 'address' | 'election' | 'patroni' | 'fail-over';
+  name: 'pooler' | 'admission' | 'drop' | 'address' | 'election' | 'sender' | 'patroni' | 'fail-over';
   edits: readonly Edit[];
   apply: (config: EffectiveConfig) => EffectiveConfig;
   /** Its risk and effort, beside those of the others. */
@@ -37,13 +37,23 @@ export interface TimedCluster {
   dcsElectionMs?: number | undefined;
   /** The HAProxy of `config` is one that we have added. */
   isProxyOurs?: boolean | undefined;
+  /** A run has seen commits wait for a silent standby, and the cluster has no other. */
+  hasLostOnlyStandby?: boolean | undefined;
 }
 
 /** The keys of Patroni's dynamic configuration that a change can set. */
-export const DYNAMIC_SETTINGS = ['ttl', 'loop_wait', 'retry_timeout', 'failsafe_mode', 'primary_start_timeout'];
+export const DYNAMIC_SETTINGS = [
+  'ttl',
+  'loop_wait',
+  'retry_timeout',
+  'failsafe_mode',
+  'primary_start_timeout',
+  'postgresql.parameters.wal_sender_timeout',
+];
 
 /** The pause of a check, or of a pooler, after a change. */
 const QUICK_MS = 1000;
+const SENDER_TIMEOUTS_S = [20, 10];
 /** So many checks that each take a second, a second apart, end well within the shortest ttl. */
 const MOST_FALL = 5;
 /** Two checks, and the silence after which a host of the lowest priority takes the address. */
@@ -56,7 +66,10 @@ export function listChanges(cluster: TimedCluster): TimerChange[] {
   const { config, isProxyOurs } = cluster;
   const checks = isProxyOurs ? undefined : config.haproxy;
   const ofProxy = checks ? [admitSooner(checks), dropSooner(checks)] : [];
-  return [electSooner(cluster), retrySooner(config), ...ofProxy, moveSooner(config)].filter((one) => one !== undefined);
+  const ofSender = cluster.hasLostOnlyStandby ? SENDER_TIMEOUTS_S.map(endSenderSooner) : [];
+  return [...ofSender, electSooner(cluster), retrySooner(config), ...ofProxy, moveSooner(config)].filter(
+    (one) => one !== undefined,
+  );
 }
 
 /** Lists the changes of Patroni's own timers, of which a fix has one at most. `others` are made too. */
@@ -104,6 +117,23 @@ function setPatroniTimers(patroni: EffectiveConfig['patroni'], timers: Timers): 
         state: isSafe ? 'verified' : 'unverified',
       },
       ...(needsFailsafe ? [{ text: getProcedure('failsafe-mode').needs, state: 'caveat' } as const] : []),
+    ],
+  };
+}
+
+/**
+ * Patroni's timers alone leave the WAL sender of the silent standby running. Once that node is back, Patroni names it
+ * again, and commits wait for TCP's next retransmission.
+ */
+function endSenderSooner(seconds: number, index: number): TimerChange {
+  return {
+    name: 'sender',
+    edits: [setDynamic('postgresql.parameters.wal_sender_timeout', `${seconds}s`)],
+    apply: (config) => ({ ...config, patroni: { ...config.patroni, senderTimeoutMs: 1000 * seconds } }),
+    price: 1 + index / 2,
+    costs: [`PostgreSQL disconnects a replica or a logical subscriber that is silent for ${seconds} s.`],
+    preconditions: [
+      { text: `No replica or logical subscriber pauses for ${seconds} s in normal work.`, state: 'unverified' },
     ],
   };
 }

@@ -60,7 +60,11 @@ const TIMERS = {
     settings: (input) => [...listKeySettings(input), { program: 'PostgreSQL', name: 'wal_sender_timeout' }],
     longestMs: (input) => {
       const renewedMs = findRenewalMs(input.dcs.model.timing, input.config.dcs, input.dcsLeaderLostMs);
-      return Math.min(renewedMs + findKeyMs(input), input.senderTimeoutMs ?? Infinity);
+      return Math.min(
+        renewedMs + findKeyMs(input),
+        input.senderTimeoutMs ?? Infinity,
+        input.config.patroni.senderTimeoutMs ?? Infinity,
+      );
     },
   },
   /** Neither a crash of PostgreSQL nor the loss of a standby wakes Patroni (postgresql/sync.py, _ReplicaList). */
