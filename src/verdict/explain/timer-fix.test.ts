@@ -30,7 +30,7 @@ function crash(recoveryMs: number) {
 
 it.each([
   [36_000, ['downinter', 'fastinter']],
-  [28_000, ['downinter', 'fastinter', 'ttl=20', 'loop_wait=2', 'retry_timeout=6', 'failsafe_mode=true']],
+  [28_000, ['downinter', 'fastinter', 'ttl=21', 'loop_wait=3', 'retry_timeout=6', 'failsafe_mode=true']],
 ])('changes no more than a limit of %i ms needs', (rtoMs, edits) => {
   expect(listEdits(rtoMs)).toEqual(edits);
   expect(findFix(rtoMs)?.outage?.worstMs).toBeLessThan(rtoMs);
@@ -89,7 +89,9 @@ it('offers no ttl without room for three retries, and a fix is enough or names a
 });
 
 it('shortens the checks of a silent server too, once a shorter ttl no longer hides them', () => {
-  const slowDrop = { config: { haproxy: { fall: 5, timeoutCheckMs: 3000 } } };
+  const slowDrop = {
+    config: { haproxy: { fastinterMs: 1000, fall: 7, timeoutCheckMs: 5000, timeoutConnectMs: 4000 } },
+  };
   expect(listEdits(29_000)).not.toContain('inter');
   expect(listEdits(29_000, slowDrop)).toContain('inter');
 });
@@ -111,6 +113,7 @@ it("shortens PgBouncer's pause after a restart of its server, if its errors show
     const events = timeOutage(timing)
       .primary('patroni1', { from: 1000, to: 30_000, every: 500 }, 1)
       .events()
+      .map((event) => (event.kind === 'config' ? { ...event, ...config } : event))
       .map((event) => (event.kind === 'write' && event.outcome !== 'ok' ? { ...event, message } : event));
     const asked = scenario({ steps: [step] }, { leader: 'stays', writeOutage: '< 10s', timeline: 'any' });
     return judge(asked, events).causes?.[0]?.fixes?.find(({ outage }) => outage)?.edits;
