@@ -31,6 +31,8 @@ const STEPS: Readonly<Record<string, Step>> = {
   ),
   "give each PgBouncer an entry with only the `host` and `port` at which its own node's PostgreSQL listens, and reload it":
     inFiles(/pgbouncer\.ini/, [/host=\S+/, 'host=127.0.0.1']),
+  "put each member's own address in its `advertise-client-urls` (ETCD_ADVERTISE_CLIENT_URLS), and restart one member at a time":
+    inFiles(/compose\.yml/, [/(--name=(\S+)[^]*?advertise-client-urls=http:..)[\w-]+/g, '$1$2']),
   'set `trigger-value` on each node to the `name` of its own Patroni, and restart vip-manager': (text, path) =>
     inFiles(/vip-manager\.yml/, [/(?<=trigger-value: ).*/, path.split('/')[0] ?? ''])(text, path),
 };
