@@ -144,8 +144,10 @@ describe('the excerpt', () => {
   it('claims nothing about the part of a log that the history lacks', () => {
     const routine = log(STEADY_MS, 'routine');
     const overflow = { kind: 'log-overflow', ...SEEN, t: STEADY_MS, node: 'patroni2' } as const;
-    expect(listExcerptLines(judgeWith([routine]))[0]).toMatch(/^The logs have no kind of line/);
-    expect(listExcerptLines(judgeWith([routine, overflow]))[0]).toMatch(/^The recorded part of the logs/);
+    expect(listExcerptLines({ ...judgeWith([routine]), causes: [] })[0]).toMatch(/^The logs have no kind of line/);
+    expect(listExcerptLines({ ...judgeWith([routine, overflow]), causes: [] })[0]).toMatch(
+      /^The recorded part of the logs/,
+    );
   });
 });
 
