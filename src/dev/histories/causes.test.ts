@@ -55,7 +55,13 @@ describe('a failed run', () => {
     ['causes/hba-differs-on-new-leader', {}, 'clients', /^379 of 380 .*pg_hba.conf rejects/, /^Let pg_hba[^.]*\. See/],
     ['causes/strict-loses-standby', {}, 'patroni2', /completes no commit/, /`synchronous_mode_strict`/],
     ['causes/check-port-blocked', {}, 'haproxy', /patroni2: DOWN L4TOUT/, /REST API it cannot reach/],
-    ['causes/watchdog-gone-after-reboot', {}, 'nodes', /Watchdog device is not usable/, /`mode: required` under watchdog/],
+    [
+      'causes/watchdog-gone-after-reboot',
+      {},
+      'nodes',
+      /Watchdog device is not usable/,
+      /`mode: required` under watchdog/,
+    ],
   ] as const)('shows the state of %s, and a remedy for it', ([file, change, row, text, remedy]) => {
     const result = replay(file, change);
     expect(result.verdict).toBe('fail');
@@ -399,9 +405,9 @@ it.for([
 
 it('missed reads show what their clients met', () => {
   const [red] = RED_CASES['read-outage'];
-  const { causes } = judge(red.scenario ?? usualScenario(), red.history().events());
-  const { rows } = causes.find(({ check }) => check === 'read-outage').state;
-  expect(rows.find(({ of }) => of === 'clients').text).toMatch(/failed reads? got|reads? waits? for an answer/);
+  const { causes } = judge(red?.scenario ?? usualScenario(), red?.history().events() ?? []);
+  const rows = causes?.find(({ check }) => check === 'read-outage')?.state?.rows;
+  expect(rows?.find(({ of }) => of === 'clients')?.text).toMatch(/failed reads? got|reads? waits? for an answer/);
 });
 
 it('a hung session has a state and a remedy', () => {
@@ -409,9 +415,10 @@ it('a hung session has a state and a remedy', () => {
   const asked = { ...scenario.expect, readOutage: '< 5s', writeOutage: 'any' };
   const own = scenarioSchema.parse({ ...scenario, isBuiltIn: undefined, expect: asked });
   const idle = events.filter(({ kind }) => kind !== 'machine');
-  const [cause] = judge(own, idle).causes;
-  expect(cause).toMatchObject({ check: 'hung-sessions', remedy: expect.stringContaining('tcp_user_timeout') });
-  expect(cause.state.rows).toContainEqual({ of: 'clients', text: '1 read waits for an answer' });
+  const cause = judge(own, idle).causes?.[0];
+  expect(cause?.check).toBe('hung-sessions');
+  expect(cause?.remedy).toContain('tcp_user_timeout');
+  expect(cause?.state?.rows).toContainEqual({ of: 'clients', text: '1 read waits for an answer' });
 });
 
 it('giving way to the winner ends an election, and is not why the key was free', () => {

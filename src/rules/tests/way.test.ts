@@ -809,6 +809,6 @@ it('blames the line of each host that has a mistake of its own', async () => {
     ['vip2', 'db2', 'db2.example'],
     ['vip3', 'db3', 'db3.example'],
   ]);
-  const [{ otherCauses = [] }] = await wayWarnings(input);
+  const otherCauses = (await wayWarnings(input))[0]?.otherCauses ?? [];
   expect(otherCauses.map((setting) => /vip\d/.exec(placeOf(input, setting) ?? '')?.[0])).toEqual(['vip2', 'vip3']);
 });
