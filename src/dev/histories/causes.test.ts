@@ -404,7 +404,7 @@ it.for([
 });
 
 it('missed reads show what their clients met', () => {
-  const [red] = RED_CASES['read-outage'];
+  const red = RED_CASES['read-outage']?.[0];
   const { causes } = judge(red?.scenario ?? usualScenario(), red?.history().events() ?? []);
   const rows = causes?.find(({ check }) => check === 'read-outage')?.state?.rows;
   expect(rows?.find(({ of }) => of === 'clients')?.text).toMatch(/failed reads? got|reads? waits? for an answer/);
