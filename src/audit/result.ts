@@ -35,6 +35,8 @@ export interface Measure {
   lastsUntilHeal?: boolean;
   /** Of another `outage` that was going on when the heal began: `value` is only the least that it takes. */
   isHealed?: true;
+  /** Of an `outage` that is a harm: whether its run explains it by the timers that ran. */
+  isOfTimers?: boolean;
   /** Of `misroutes` that came only before a proxy's first checks, and for no longer than an outage may last. */
   isAtProxyStart?: true;
   /** Of a `loss`, as a clause: the direct writes that are missing. `value` does not count them. */

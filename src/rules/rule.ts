@@ -77,8 +77,8 @@ export interface Symptom {
   bug?: string;
   /** Only a harm that lasted until the heal, or only one that ended by itself. */
   lastsUntilHeal?: boolean;
-  /** The mistake cannot cause a longer one. */
-  upToMs?: number;
+  /** Only an outage that the run explains by the timers that ran in it. */
+  isOfTimers?: true;
   /** Of a `failed-check`: the check that fails. */
   check?: CheckName;
   /** Whether such a drill shows it, where the settings tell. Absent: it may. */

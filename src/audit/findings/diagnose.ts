@@ -1,4 +1,5 @@
 import type { Symptom, Warning } from '../../rules/rule.js';
+import { isSymptom, listSuspects, type SeenHarm } from '../../verdict/checks/mistakes.js';
 import { HARMS } from '../../verdict/hazards/harms.js';
 import { describeAssumption } from '../../rules/weigh/assumptions.js';
 import { drillNamed } from '../drills/registry.js';
@@ -18,11 +19,11 @@ export function diagnose(warnings: readonly Warning[], harms: readonly Observati
   return warnings.flatMap((warning) => {
     const own = harms.filter((harm) => findCause(harm, harms, warnings) === warning);
     const mildestFirst = own.toSorted((a, b) => drillNamed(a.drill).harshness - drillNamed(b.drill).harshness);
-    const shown = (warning.symptoms ?? []).flatMap(
-      (symptom) =>
-        symptom.when?.flatMap((one) => mildestFirst.filter((harm) => isLike(harm, { ...symptom, when: [one] }))) ??
-        own.filter((harm) => isLike(harm, symptom)),
-    );
+    const shown = (warning.symptoms ?? []).flatMap((symptom) => {
+      const pick = (some: Observation[], where: Symptom): Observation[] =>
+        some.filter((one) => showsIn(drillNamed(one.drill), where) && isSymptom(toSeen(one), symptom));
+      return symptom.when?.flatMap((one) => pick(mildestFirst, { ...symptom, when: [one] })) ?? pick(own, symptom);
+    });
     const [first, ...others] = new Set([...shown, ...own]);
     if (!first) return [];
     return [{ warning, harms: [first, ...others], rivals: causesOf(first, warnings).filter((one) => one !== warning) }];
@@ -41,36 +42,23 @@ export function unexplained(harms: readonly Observation[], diagnoses: readonly D
   return harms.filter((harm) => !diagnoses.some((one) => one.harms.includes(harm)));
 }
 
-/** The mistakes that can produce a harm, the surest first. A guess only explains what nothing else does. */
+/** Asks the judge which mistakes can have done a harm. Of equals, the one whose assumption the harm has goes first. */
 function causesOf(harm: Harm, warnings: readonly Warning[]): Warning[] {
-  const { logLine, setting, misses } = harm;
-  const possible = warnings.filter(
-    (warning) =>
-      warning.symptoms?.some((symptom) => isLike(harm, symptom)) &&
-      ((logLine ?? setting) === undefined || fitsEvidence(warning, harm)),
-  );
-  const certain = possible.filter(({ isGuess }) => !isGuess);
-  const rank = ({ rulesOut, restsOn }: Warning): number =>
-    2 * Number(misses !== undefined && rulesOut === misses) +
+  const drill = drillNamed(harm.drill);
+  const hasAssumption = ({ restsOn }: Warning): number =>
     Number(harm.assumption === (restsOn && describeAssumption(restsOn)));
-  return (certain.length > 0 ? certain : possible).toSorted((a, b) => rank(b) - rank(a));
+  const suspects = warnings
+    .toSorted((a, b) => hasAssumption(b) - hasAssumption(a))
+    .map((warning) => ({
+      ...warning,
+      warning,
+      symptoms: warning.symptoms?.filter((one) => showsIn(drill, one)) ?? [],
+    }));
+  return listSuspects(toSeen(harm), suspects).map(({ warning }) => warning);
 }
 
-/** Whether a mistake fits the log line, the setting or the sign of a harm. */
-export function fitsEvidence({ logged, sign }: Warning, harm: Measure): boolean {
-  return (sign !== undefined && sign === harm.sign) || (logged?.test([harm.logLine, harm.setting].join('\n')) ?? false);
-}
-
-function isLike(harm: Harm, symptom: Symptom): boolean {
-  const { harm: kind, lastsUntilHeal, upToMs = Infinity, check, bug = harm.bug } = symptom;
-  return (
-    harm.kind === kind &&
-    showsIn(drillNamed(harm.drill), symptom) &&
-    bug === harm.bug &&
-    (lastsUntilHeal === undefined || lastsUntilHeal === harm.lastsUntilHeal) &&
-    harm.value <= upToMs &&
-    check === harm.check
-  );
+function toSeen(harm: Harm): SeenHarm {
+  return { ...harm, lastsUntilHeal: harm.lastsUntilHeal ?? false, misses: harm.misses ?? 'nothing', evidence: [harm] };
 }
 
 /** What a second run says of a fix. `spreadMs`: by how much two equal runs can differ. */

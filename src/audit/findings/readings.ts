@@ -10,7 +10,7 @@ import type { Measure } from '../result.js';
 import { describeClient } from '../../verdict/measure/routes/clients.js';
 import { describeErased } from '../../verdict/measure/writes/erased-writes.js';
 import { quoteLastErrors, staysDown } from '../../verdict/measure/routes/services.js';
-import { findDefinition } from '../../verdict/checks/index.js';
+import { findDefinition, hasTag } from '../../verdict/checks/index.js';
 import { findEndlessWait, findLoadWorstCase } from '../../verdict/explain/load-outages.js';
 import { listRecords } from '../../verdict/explain/outage-end.js';
 
@@ -84,11 +84,13 @@ export function outage(result: RunResult, isHarm: boolean): Reading {
   const isHealed = !lastsUntilHeal && records[0]?.end === 'healed';
   const isSummed = longest && (isHarm || longest.measuredMs >= longestMs + HICCUPS_MS);
   const [ms, outages] = isSummed ? [longest.measuredMs, longest.parts?.length ?? 1] : [longestMs, 1];
+  const shown = result.causes?.find((one) => hasTag(one.check, 'write-outage') && (one.timeSpent ?? one.state));
   const reading: Reading = {
     ...timed('outage', ms, lastsUntilHeal || isHealed, 'writes were down'),
     ...(isHealed && { lastsUntilHeal, isHealed }),
     ...(count > outages && { further: { count: count - outages, totalMs: totalMs - ms } }),
     ...(unended && { unended }),
+    ...(shown && { isOfTimers: shown.isOfTimers ?? false }),
   };
   if (ms === 0) return { ...reading, short: 'none', text: 'writes went on' };
   if (unended === 'cut-short' && !lastsUntilHeal) {

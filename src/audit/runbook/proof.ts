@@ -1,4 +1,5 @@
-import { byGravity, fitsEvidence, statusOf, type Diagnosis } from '../findings/diagnose.js';
+import { fitsEvidence } from '../../verdict/checks/mistakes.js';
+import { byGravity, statusOf, type Diagnosis } from '../findings/diagnose.js';
 import { observationsOf } from '../findings/outcomes.js';
 import type { DrillOutcome, TriedFix } from '../result.js';
 import type { Change } from './change.js';

@@ -11,7 +11,7 @@ import type { Configuration } from '../../verdict/hazards/promises.js';
 import { adviseOnTimers, type TimedConfiguration, type TimerAdvice } from '../../verdict/model/adviser.js';
 import { LEAST_TTL_S, timersOf } from '../../verdict/model/patroni-timers.js';
 import { admitSooner, dropSooner, joinChanges, type TimerChange } from '../../verdict/model/timer-changes.js';
-import { rule, type Found, type Situation, type Subject } from '../rule.js';
+import { type Symptom, rule, type Found, type Situation, type Subject } from '../rule.js';
 import { setTimers } from '../timers.js';
 import { missesLeaders } from './way.js';
 
@@ -160,9 +160,7 @@ function ofDrills(subject: Subject): Found | undefined {
     assumed && `; this assumes that ${assumed.text}`,
     isUnreachable && `; no setting keeps it below ${formatBound(LEAST_FAILOVER_MS)}`,
   ];
-  // Timers that are too long anyway also count for a failover that a busy machine has made a little longer.
-  const spreadMs = worstMs > rtoMs ? promises.spreadMs : 0;
-  const upToMs = failoverMs + spreadMs;
+  const ofTimers: Symptom = { harm: 'outage', lastsUntilHeal: false, isOfTimers: true };
   return {
     title: 'The timers make a failover slow',
     severity: 'outage',
@@ -172,28 +170,10 @@ function ofDrills(subject: Subject): Found | undefined {
     textOfRun: `the timers are too long for your limit: ${settings}${isUnreachable ? `. No timers keep a dead leader's outage below ${formatBound(LEAST_FAILOVER_MS)}` : ''}`,
     ...causes,
     symptoms: [
-      { harm: 'outage', when: ['leader-gone'], unless: GIVES_KEY_UP, lastsUntilHeal: false, upToMs },
-      {
-        harm: 'outage',
-        when: ['proxy-lost', 'holder-lost'],
-        lastsUntilHeal: false,
-        upToMs: configuration.address ? upToMs : 0,
-      },
-      // A frozen leader's election can take two more loops.
-      { harm: 'outage', when: ['patroni-hangs'], lastsUntilHeal: false, upToMs: upToMs + 2 * promises.spreadMs },
-      // A leader that hands over does not wait for its key to expire.
-      {
-        harm: 'outage',
-        when: ['handover', 'each-node-leads'],
-        lastsUntilHeal: false,
-        upToMs: Math.max(upToMs - patroni.ttlMs, leaveMs + spreadMs),
-      },
-      {
-        harm: 'outage',
-        when: ['standby-gone'],
-        lastsUntilHeal: false,
-        upToMs: standbyLostMs && standbyLostMs + spreadMs,
-      },
+      { ...ofTimers, when: ['leader-gone'], unless: GIVES_KEY_UP },
+      { ...ofTimers, when: configuration.address ? ['proxy-lost', 'holder-lost'] : [] },
+      { ...ofTimers, when: ['patroni-hangs', 'handover', 'each-node-leads'] },
+      { ...ofTimers, when: standbyLostMs > 0 ? ['standby-gone'] : [] },
     ],
     ...weighTimers(configuration, rtoMs),
     reads: configuration.proxy && Math.max(risingMs(configuration), leaderDropMs) > rtoMs ? ['haproxy'] : undefined,

@@ -10,6 +10,7 @@ const symptomSchema = z.strictObject({
   check: z.string().optional(),
   bug: z.string().optional(),
   lastsUntilHeal: z.boolean().optional(),
+  isOfTimers: z.literal(true).optional(),
   // Only stored scenarios have it.
   upToMs: z.number().optional(),
 });
