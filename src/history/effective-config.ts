@@ -1,4 +1,3 @@
-import type { VrrpTimers } from '../cluster/components/keepalived/vrrp-timers.js';
 import type { Base } from './events.js';
 import type { ExtraRoute, RouteRecord } from './route.js';
 
@@ -116,4 +115,13 @@ export interface EffectiveConfig extends Base, ProgramsInForce {
    * node, or the clocks of a cluster that `watch` has seen.
    */
   free?: { [name: string]: string };
+}
+
+/** The settings that delay a move of the virtual IP. */
+export interface VrrpTimers {
+  advertMs: number;
+  intervalMs: number;
+  rise: number;
+  fall: number;
+  preemptDelayMs: number;
 }

@@ -1,27 +1,10 @@
 import { posix } from 'node:path';
-import { z } from 'zod';
 import { parseBoolean, scalarText } from '../components/patroni/values.js';
+import type { Commits, CommitSetting } from '../topology/commits.js';
 import type { Query } from './queries.js';
 import type { StateReading } from './reading.js';
 
 /** The values of synchronous_commit that are in force on a running cluster, whatever its files say. */
-
-const settingSchema = z.strictObject({
-  value: z.string(),
-  file: z.string().optional().describe("For the server's value: postgresql.auto.conf. Only a superuser is told."),
-  role: z.string().optional().describe('It holds for this role.'),
-  database: z.string().optional().describe('It holds in this database.'),
-});
-
-export const commitsSchema = z
-  .strictObject({
-    skipping: z.array(settingSchema.extend({ member: z.string() })).describe('With these, commits skip the standby.'),
-    unread: z.array(z.string()).describe('The members that have not told.'),
-  })
-  .describe('The values of synchronous_commit in force.');
-
-export type CommitSetting = z.infer<typeof settingSchema>;
-export type Commits = z.infer<typeof commitsSchema>;
 
 const OF_SESSION = `SELECT setting AS value, source, sourcefile AS file FROM pg_settings WHERE name = 'synchronous_commit'`;
 

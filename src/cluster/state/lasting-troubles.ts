@@ -1,6 +1,7 @@
 import { sleep } from '../../core/wait.js';
 import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
-import { summarizeCommits, type Commits } from './commits.js';
+import type { Commits } from '../topology/commits.js';
+import { summarizeCommits } from './commits.js';
 import type { PartName, Slot, StateReading, Unread } from './reading.js';
 import { walTroublesIn, type WalTrouble } from './wal-troubles.js';
 

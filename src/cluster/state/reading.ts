@@ -1,6 +1,6 @@
 import type { ProxySlots } from '../components/haproxy/slots.js';
 import type { Mapping } from '../components/patroni/values.js';
-import type { CommitSetting } from './commits.js';
+import type { CommitSetting } from '../topology/commits.js';
 
 /**
  * What a cluster in use has beside its files, at one moment. A part that is absent was not read: it is unknown, never

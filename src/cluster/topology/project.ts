@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { DCS_NAMES, DCS_OF_PODS } from '../components/dcs-models.js';
 import { PROXY_NAMES } from '../components/router-models.js';
 import { routesSchema } from '../components/topology-routes.js';
-import { commitsSchema } from '../state/commits.js';
+import { commitsSchema } from './commits.js';
 import type { Topology } from './topology.js';
 
 const port = z.int().min(1).max(65_535);

@@ -108,7 +108,8 @@ function writeScript({ launch, source: { files } }: Proxy, skipped: ReadonlySet<
     ...files.flatMap((_file, index) => ['-f', checkedPath(index)]),
   ];
   return [
-    'set -e',
+    // Bash would print a killed command with its variables.
+    'set -e; exec 2>/dev/null',
     ...contents.map((bytes, index) => `echo ${bytes.toString('base64')} | base64 -d > ${checkedPath(index)}`),
     'haproxy -v',
     `${command.map(shellQuoted).join(' ')} </dev/null 2>&1 || [ $? = 1 ]`,

@@ -1,5 +1,6 @@
 import { byHand, setDynamic, type Edit } from '../../cluster/source/edit.js';
-import { ALL_ROLES, isSetBySql, type Commits } from '../../cluster/state/commits.js';
+import { ALL_ROLES, isSetBySql } from '../../cluster/state/commits.js';
+import type { Commits } from '../../cluster/topology/commits.js';
 import { grouped } from '../../core/grouped.js';
 import { formatList } from '../../deployment/describe.js';
 

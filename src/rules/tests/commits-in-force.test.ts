@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Commits } from '../../cluster/state/commits.js';
+import type { Commits } from '../../cluster/topology/commits.js';
 import { readInput } from '../../deployment/input/input.js';
 import { writeTree } from '../../deployment/sources/testing/write-tree.js';
 import { above, writeCluster, type Change } from '../testing/sample.js';

@@ -6,7 +6,7 @@ import type { DcsInForce } from '../../history/effective-config.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { Software } from '../../cluster/components/known-bugs/bug.js';
 import type { Setting } from '../../cluster/source/edit.js';
-import type { Commits } from '../../cluster/state/commits.js';
+import type { Commits } from '../../cluster/topology/commits.js';
 
 /** The slot of a twin's subscriber, which stands for the user's least protected logical slot. */
 export interface ConsumerSlot {

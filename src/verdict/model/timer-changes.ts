@@ -1,6 +1,6 @@
 import type { DcsModel } from '../../cluster/components/dcs.js';
 import { predictMasterDownMs } from '../../cluster/components/keepalived/master-down.js';
-import type { VrrpTimers } from '../../cluster/components/keepalived/vrrp-timers.js';
+import type { VrrpTimers } from '../../history/effective-config.js';
 import { formatList } from '../../core/words.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
 import { getProcedure } from '../../cluster/procedures/registry.js';

@@ -1,13 +1,5 @@
+import type { VrrpTimers } from '../../../history/effective-config.js';
 import type { VrrpInstance } from './config-file.js';
-
-/** The settings that delay a move of the virtual IP. */
-export interface VrrpTimers {
-  advertMs: number;
-  intervalMs: number;
-  rise: number;
-  fall: number;
-  preemptDelayMs: number;
-}
 
 /** Returns the largest value of each setting among these instances. */
 export function findSlowestTimers(

@@ -1,7 +1,8 @@
 import type { ProgramsInForce } from '../../../history/effective-config.js';
 import { readKeepalived, type VrrpInstance } from '../../components/keepalived/config-file.js';
 import { predictMasterDownMs } from '../../components/keepalived/master-down.js';
-import { findSlowestTimers, type VrrpTimers } from '../../components/keepalived/vrrp-timers.js';
+import type { VrrpTimers } from '../../../history/effective-config.js';
+import { findSlowestTimers } from '../../components/keepalived/vrrp-timers.js';
 import { isSince } from '../../components/patroni/versions.js';
 import { readVipManager } from '../../components/vip-manager/config-file.js';
 import type { Program } from './program.js';

@@ -1,9 +1,8 @@
 import { basename, sep } from 'node:path';
-import { sectionsOf } from '../../../cluster/components/haproxy/config-file.js';
 import { DRILL_OPTION } from '../../../cluster/source/facts.js';
 import type { Launch } from '../../../cluster/source/source.js';
 import { saySame, withoutComments } from '../../file-forms.js';
-import { servesDatabase } from '../../programs/haproxy/collect.js';
+import { isHaproxy, isOfOtherService, listServerHosts } from '../../programs/haproxy/loose-file.js';
 import type { Project } from './deployment-tool.js';
 import { OPTION_KEYS, raiseDoubt, type Doubt, type Leave } from './file-list.js';
 import type { Candidate, Survey } from './survey.js';
@@ -52,18 +51,13 @@ function askAbout({ kind, path }: Candidate): Doubt {
 
 /** Whether a project has no HAProxy, and nothing unread that may be one. Those beside it then count as loose files. */
 export function showsNoProxy({ deployed: { launches, differences } }: Project): boolean {
-  return (
-    !launches.some(({ program }) => program === 'haproxy') && !differences.some(({ affects }) => affects === 'way')
-  );
+  return !launches.some(isHaproxy) && !differences.some(({ affects }) => affects === 'way');
 }
 
 /** Whether it is the only HAProxy of the project's nodes: it has each as a server, and nothing else deploys it. */
 function isProxyOfNodes(file: Candidate, project: Project, survey: Survey): boolean {
-  if (file.kind !== 'haproxy' || file.draft !== undefined || isOfRole(file, project)) return false;
-  if (!showsNoProxy(project)) return false;
-  const servers = sectionsOf(file.text)
-    .flatMap(({ lines }) => lines)
-    .flatMap(({ words: [keyword, , address = ''] }) => (keyword === 'server' ? address.replace(/:\d+$/, '') : []));
+  const servers = listServerHosts(file);
+  if (!servers || file.draft !== undefined || isOfRole(file, project) || !showsNoProxy(project)) return false;
   const nodes = project.deployed.launches.filter(({ program }) => program === 'patroni');
   const isServer = (node: Launch): boolean => listNames(node).some((name) => servers.includes(name));
   return nodes.every(isServer) && listNamers(file, survey).length === 0;
@@ -76,7 +70,7 @@ function mayCount(file: Candidate, project: Project, survey: Survey): boolean {
   if (project.deployed.launches.flatMap(listNames).some((name) => words.has(name))) return true;
   // The project itself has given it to a service of another cluster.
   if (listNamers(file, survey).some((path) => project.used.includes(path))) return false;
-  return file.kind !== 'haproxy' || servesDatabase([file]);
+  return !isOfOtherService(file);
 }
 
 /** Ansible has run the playbook, and so has decided about the files of its roles. */

@@ -106,7 +106,7 @@ describe('a file is known by its content', () => {
   });
 
   it('beside a log of blank lines', { timeout: 5000 }, async () => {
-    expect((await found({ a: node(1), 'console.log': '\n'.repeat(120_000) })).taken).toEqual(['patroni a']);
+    expect((await found({ a: node(1), 'server.log': '\n'.repeat(120_000) })).taken).toEqual(['patroni a']);
   });
 
   it('also with a byte-order mark, and with the ends of lines of Windows', async () => {

@@ -20,6 +20,7 @@ import { describeUnreadPatroni, findUnreadDynamicConfig } from './unread-patroni
 import { isFile } from './walk.js';
 import { describeMisfit, dropPrograms, fillNodes, lacksFile, printNodeFiles } from './fill-gaps.js';
 import { LooseChoice } from './loose-files.js';
+import { isHaproxy } from '../../programs/haproxy/loose-file.js';
 import { chooseBesideProject, narrowDoubt, showsNoProxy } from './beside-project.js';
 import { describeUnread, Ledger, type LeftFile } from './ledger.js';
 import { isCustomConf, leavePostgresConf } from './postgres-conf.js';
@@ -220,7 +221,7 @@ function listGiven(
   const kind = OPTION_KEYS[program];
   const ofOption = [options[kind] ?? []].flat();
   if (ofOption.length > 0 || !lacksFile(project.deployed, program)) return ofOption;
-  if (program === 'haproxy' && showsNoProxy(project)) return [];
+  if (isHaproxy({ program }) && showsNoProxy(project)) return [];
   const used = new Set(project.used.map((path) => resolve(path)));
   return candidates.flatMap((one) =>
     one.kind === kind && one.isNamed && !used.has(resolve(one.path)) ? one.path : [],
