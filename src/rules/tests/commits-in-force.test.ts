@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Commits } from '../../cluster/topology/commits.js';
 import { readInput } from '../../deployment/input/input.js';
 import { writeTree } from '../../deployment/sources/testing/write-tree.js';
+import { expectFixed } from '../testing/make-fix.js';
 import { above, writeCluster, type Change } from '../testing/sample.js';
 import { warningsOf } from '../weigh/configuration.js';
 
@@ -31,6 +32,25 @@ describe('the synchronous_commit in force', () => {
     expect(warning?.text).toContain('synchronous_commit = local on db2');
     expect(warning?.fix?.edits.map(({ of }) => of)).toEqual(['hand']);
     expect(warning?.fix?.edits[0]?.value).toContain(step);
+  });
+
+  it('is mended by one statement for each origin', async () => {
+    type Skipping = Commits['skipping'];
+    await expectFixed<Skipping>({
+      rule: 'asynchronous',
+      setup: [
+        { member: 'db2', value: 'local', file: 'postgresql.auto.conf' },
+        { member: 'db1', value: 'off', database: 'shop' },
+      ],
+      audit: async (skipping) => [(await judge({ skipping })).warning ?? []].flat(),
+      steps: {
+        'run `ALTER SYSTEM RESET synchronous_commit` and `SELECT pg_reload_conf()` on db2': (all) =>
+          all.filter(({ member, file }) => member !== 'db2' || file === undefined),
+        'run `ALTER DATABASE "shop" RESET synchronous_commit` on the leader, and let its sessions connect again': (
+          all,
+        ) => all.filter(({ database }) => database !== 'shop'),
+      },
+    });
   });
 
   it("is mended in Patroni's configuration, if a file has set it", async () => {

@@ -178,7 +178,7 @@ describe('run --config', () => {
     expect(judge(await prepare('leader-kill', folder), FLAWLESS).verdict).toBe('pass');
     const { cause, remedy } = judge(await prepare('leader-kill', folder, { rtoMs: 15_000 }), FLAWLESS);
     expect([cause, remedy]).toEqual([
-      expect.stringMatching(/db1.yml:\d+: the timers are too long for your limit: ttl 60 s/),
+      expect.stringMatching(/waiting for the leader key.*: ttl 20 s \(\S+db1.yml:\d+/),
       expect.stringContaining('No safe timers meet your limit'),
     ]);
   });
