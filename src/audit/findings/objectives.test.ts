@@ -195,6 +195,7 @@ describe('a pass', () => {
 
   it.for([
     ['3.0.11', 'fail'],
+    ['3.0.14', 'fail'],
     ['2.6.12', 'pass'],
     [undefined, 'pass'],
   ] as const)("with sessions that the twin's HAProxy froze, where the user runs %s: %s", async ([haproxy, verdict]) => {

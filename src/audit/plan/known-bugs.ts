@@ -6,6 +6,7 @@ import {
   type Running,
 } from '../../cluster/components/known-bugs/bug.js';
 import { findBugs, releasesOf } from '../../cluster/components/known-bugs/find.js';
+import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { notesOnBugs } from '../../rules/kinds/known-bugs.js';
@@ -23,7 +24,8 @@ export function isBugOfTwin(
 ): boolean {
   if (id === undefined || projectOptions !== undefined) return false;
   const own = software ? findBugs({ ...software, patroni }) : [];
-  return !own.some(({ bug, presence }) => bug.id === id && presence === 'present');
+  // For a named release that may freeze connections, the twin runs without our filter, and a hang counts.
+  return !own.some(({ bug, presence }) => bug.id === id && (presence === 'present' || bug === FROZEN_CONNECTIONS));
 }
 
 /** What the page says of known bugs beside its warnings. */
