@@ -185,6 +185,7 @@ function formatValue({ program, name }: ProgramSetting, config: EffectiveConfig 
     'vip-manager interval': vip?.vipManagerIntervalMs,
   };
   const ms = timesMs[`${program} ${name}`];
+  if (ms === 0) return '0 s';
   return ms === undefined ? counts[`${program} ${name}`]?.toString() : formatBound(ms);
 }
 

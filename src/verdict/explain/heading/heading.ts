@@ -1,6 +1,6 @@
 import { describeCutOff } from '../../../history/cluster-state.js';
 import { formatList } from '../../../core/words.js';
-import type { CheckName } from '../../checks/index.js';
+import { findCheck, type CheckName } from '../../checks/index.js';
 import type { ClientOutcome } from '../../measure/routes/clients.js';
 import type { RunResult } from '../run-result.js';
 import { tellingCheck } from '../../checks/verdict.js';
@@ -54,10 +54,14 @@ export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(resu
   const failure = deciding && !isTold && describeFailure(deciding, result);
   const sentences =
     result.verdict === 'fail'
-      ? [failure, ...harms, outage?.sentence]
+      ? [failure, ...harms, outage?.sentence, hasMissedFault(result) && 'The run ended before its fault.']
       : [outage?.sentence, ...harms, describeDoubt(result), describeLeftOut(result)];
   const text = [...new Set([describeCutOff(result.differences), ...sentences])].filter(Boolean).join(' ');
   return { text: text || writes.sentence, tells };
+}
+
+function hasMissedFault({ harness, checks }: RunResult): boolean {
+  return harness.phasesMs['faults'] === undefined && findCheck(checks, 'fault-effective')?.verdict === 'inconclusive';
 }
 
 /** The worst service, or else the worst driver. After a failure, it is one that has missed a limit. */

@@ -97,3 +97,15 @@ it.each([
   const { checks } = run(builder, scenario({ userOptions: { rtoMs: 30_000 } }));
   expect(checks.find(({ name }) => name === 'write-outage')?.verdict).toBe(verdict);
 });
+
+it('a run that only the files fail says that it had no fault', () => {
+  const aborted = { ...FAILED, t: 4000, reason: 'inconclusive', code: 'BASELINE_NOT_REACHED' } as const;
+  const builder = leaderKill()
+    .without(({ t }) => t > 4000)
+    .add(aborted);
+  const warnings = [{ rule: 'virtual-ip', text: 'it is stuck', remedy: '', rulesOut: 'rto' as const, symptoms: [] }];
+  expect(run(builder, scenario({ userOptions: { rtoMs: 30_000 }, filesSay: { warnings, doubts: [] } }))).toMatchObject({
+    verdict: 'fail',
+    headline: 'Your configuration rules out an RTO of 30 s. The run ended before its fault.',
+  });
+});
