@@ -43,7 +43,9 @@ async function audit(drills: string, objectives: Objectives, before: NonNullable
         if (change && name !== 'rehearsal') changes.add(JSON.stringify(change.operations));
         const shown = typeof seen === 'function' ? seen(name, changes.size) : seen;
         batches.at(-1)?.push(change && name !== 'rehearsal' ? `${name} changed` : name);
-        await onEnd(job, await carryOut(job, { downMs: 30_000, ...shown }));
+        const downMs = shown?.downMs ?? 30_000;
+        const ttlMs = downMs > 30_000 ? downMs - 2500 : 20_000;
+        await onEnd(job, await carryOut(job, { downMs, ttlMs, ...shown }));
       }
     },
   };

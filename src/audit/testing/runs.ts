@@ -21,6 +21,8 @@ import type { Check, CheckVerdict } from '../../verdict/checks/result.js';
 export interface Shown {
   /** From the fault on. By default 10 s where the lead moves, and else none. */
   downMs?: number;
+  /** The ttl in force, which decides how much of an outage the timers explain. */
+  ttlMs?: number;
   /** The heal begins a second before writes are back. */
   untilHeal?: boolean;
   /** When the heal begins, from the fault on. */
@@ -92,7 +94,7 @@ function historyOf(scenario: Scenario, shown: Shown = {}): HistoryEvent[] {
   });
   const builder = history()
     .start({ writesPerSecond: 1000 / PACE_MS, readsPerSecond: 2 })
-    .config()
+    .config(shown.ttlMs === undefined ? {} : { patroni: { ttlMs: shown.ttlMs } })
     .phase('bring-up', 0)
     .phase('steady', 1000)
     .keyPut(500, 'patroni1')

@@ -1,5 +1,15 @@
 import type { Warning } from '../rule.js';
-import { above, all, drop, readPort, replace, writeCluster, type ClusterFiles, type Variation } from './sample.js';
+import {
+  OBJECTIVES,
+  above,
+  all,
+  drop,
+  readPort,
+  replace,
+  writeCluster,
+  type ClusterFiles,
+  type Variation,
+} from './sample.js';
 
 /** A variation of the sample, and what the rules have to say of it. */
 export interface Case extends Variation {
@@ -251,6 +261,7 @@ export const CASES = {
     change: replace('host all all 192', 'host shop app 192'),
     rules: ['hba-rewind'],
     says: 'pg_rewind',
+    objectives: OBJECTIVES,
     rulesOut: 'rto',
   },
   'hba-lacks-timeline': { change: drop('repl 127'), rules: ['hba-timeline'] },
@@ -375,6 +386,7 @@ export const CASES = {
     change: all(replace("hints: 'on'", "hints: 'off'"), replace('data-checksums', 'encoding: UTF8')),
     rules: ['no-rewind'],
     at: ['db1.yml', 'wal_log_hints'],
+    objectives: OBJECTIVES,
     rulesOut: 'rto',
   },
   'rewind-with-checksums': { change: replace("hints: 'on'", "hints: 'off'"), rules: [] },
@@ -395,6 +407,7 @@ export const CASES = {
     change: replace('/run/postgresql', "'.'"),
     rules: ['socket-in-data-dir'],
     at: ['db1.yml', 'unix_socket'],
+    objectives: OBJECTIVES,
     rulesOut: 'rto',
     says: 'pg_rewind',
   },
