@@ -56,3 +56,11 @@ it.for(measured)('the estimate of %s meets the limit after the fix of its stored
     return causes.flatMap(({ fixes = [] }) => fixes).filter(({ outage }) => outage);
   }),
 );
+
+it('the files of two synchronous nodes get a shorter wal_sender_timeout, as their run does', async () => {
+  const cell = CELLS.find(({ name }) => name === 'two-synchronous/replica-network-loss') ?? expect.fail();
+  const folder = writeFiles(cell);
+  onTestFinished(() => rmSync(dirname(folder), { recursive: true }));
+  const settings = (await ask(cell, folder))?.fixes.flatMap(({ set = [] }) => set);
+  expect(settings).toContain('postgresql.parameters.wal_sender_timeout=20s');
+});

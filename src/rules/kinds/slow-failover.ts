@@ -44,13 +44,20 @@ function isSlowToMove(configuration: Configuration): boolean {
 
 /** Asks the adviser about the estimates of all failures. */
 function advise(
-  { timed, version, dcsElectionMs, proxy }: TimedConfiguration,
+  { timed, version, dcsElectionMs, proxy, nodes, standbyLostMs = 0 }: TimedConfiguration,
   limitMs: number,
 ): TimerAdvice | undefined {
   if (!timed) return undefined;
   const { config, dcs, failures } = timed;
   const outages = failures.map((terms) => ({ terms, config, restMs: 0 }));
-  return adviseOnTimers(outages, limitMs, { config, dcs, patroniVersion: version, dcsElectionMs, isProxyOurs: !proxy });
+  return adviseOnTimers(outages, limitMs, {
+    config,
+    dcs,
+    patroniVersion: version,
+    dcsElectionMs,
+    isProxyOurs: !proxy,
+    hasLostOnlyStandby: nodes.length === 2 && standbyLostMs > limitMs,
+  });
 }
 
 function toFix(changes: readonly TimerChange[]): Fix | undefined {

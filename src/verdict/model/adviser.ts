@@ -39,8 +39,14 @@ const LEAST_GAIN_MS = 500;
 
 /** Returns the least costly changes with which all outages meet the limit, or else those that come closest. */
 export function adviseOnTimers(outages: readonly TimedOutage[], limitMs: number, cluster: TimedCluster): TimerAdvice {
-  const sets = listSubsets(listChanges(cluster))
-    .flatMap((others) => [others, ...listPatroniChanges(cluster, others).map((one) => [...others, one])])
+  const others = listChanges(cluster);
+  const shortens = (change: TimerChange): boolean =>
+    outages.some((one) => findWorstMs(applyChanges(one, [change])) < findWorstMs(one));
+  // Without it, a lost standby costs more than the sum of the timers: see endSenderSooner.
+  const needed = others.filter((change) => change.name === 'sender' && shortens(change));
+  const sets = listSubsets(others)
+    .flatMap((some) => [some, ...listPatroniChanges(cluster, some).map((one) => [...some, one])])
+    .filter((changes) => changes.length === 0 || needed.length === 0 || changes.some((one) => needed.includes(one)))
     .map((changes) => ({ changes, lengthsMs: outages.map((one) => findWorstMs(applyChanges(one, changes))) }))
     .sort((a, b) => sumPrices(a.changes) - sumPrices(b.changes));
   const findExcessMs = ({ lengthsMs }: (typeof sets)[number], mostMs: number): number =>

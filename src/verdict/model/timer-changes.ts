@@ -37,7 +37,7 @@ export interface TimedCluster {
   dcsElectionMs?: number | undefined;
   /** The HAProxy of `config` is one that we have added. */
   isProxyOurs?: boolean | undefined;
-  /** A run has seen commits wait for a silent standby, and the cluster has no other. */
+  /** Commits wait too long for a silent standby, and the cluster has no other. */
   hasLostOnlyStandby?: boolean | undefined;
 }
 
