@@ -236,10 +236,17 @@ describe.skipIf(lacksCompose)('a command that changes the dynamic configuration'
     ['patronictl edit-config --force --apply /elsewhere.yml', 2, undefined],
     ['patronictl edit-config -s ttl=120', 2, undefined],
   ])('%s gives the exit code %i', async (script, code, at) => {
-    const { exitCode, result, stdout } = await auditFolder([writeTree(tuned(script, SLOW))]);
+    const { exitCode, result, stdout } = await auditFolder([
+      writeTree(tuned(script, script.includes('slow.json') ? SLOW : {})),
+    ]);
     const slow = result.warnings.find(({ rule }) => rule === 'slow-failover');
     expect([exitCode, slow?.at?.replace(/.*\//, '')]).toEqual([code, at]);
     expect(stdout).not.toContain('--accept');
+  });
+
+  it('leaves the verdict open beside a file of dynamic settings that it does not name', async () => {
+    const { exitCode } = await auditFolder([writeTree(tuned('patronictl edit-config --force -s ttl=25', SLOW))]);
+    expect(exitCode).toBe(2);
   });
 
   it('has a fix that names its line, and opens with a stored acceptance', async () => {

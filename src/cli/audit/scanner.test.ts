@@ -83,7 +83,9 @@ describe('audit FOLDER', () => {
   it('says what it took, gives the result of the options, and can be resumed beside its own reports', async () => {
     const { root, patroni, haproxy, latest, call, audit, stderr } = repository();
     const byFolder = resultOf(await audit('--json'));
-    expect(stderr()).toMatch(/^Took\n {2}Patroni .*db1\.yml,[^]*\n {2}HAProxy .*haproxy\.cfg\n$/);
+    expect(stderr()).toMatch(
+      /^Took\n {2}Patroni .*db1\.yml,[^]*\n {2}HAProxy .*haproxy\.cfg\nHAProxy has not checked .*\n$/,
+    );
     const resumed = resultOf(await auditCommand(undefined, { resume: latest, out: '', static: true, json: true }));
     expect(resumed.files).toEqual(byFolder.files);
     await expect(call('audit', root, '--resume', root)).rejects.toThrow('expected --resume without');

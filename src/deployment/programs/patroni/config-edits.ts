@@ -110,6 +110,20 @@ function dropSizing(edit: ConfigEdit): ConfigEdit | undefined {
   return isKnown ? { ...edit, values } : undefined;
 }
 
+/** Returns the paths of the files from which these commands take their changes. */
+export async function listEditFiles(commands: readonly ConfigCommand[]): Promise<string[]> {
+  const paths: string[] = [];
+  for (const command of commands) {
+    const readFile: ConfigCommand['readFile'] = async (name) => {
+      const file = await command.readFile(name);
+      if (file) paths.push(file.path);
+      return file;
+    };
+    await parseCommand({ ...command, readFile });
+  }
+  return paths;
+}
+
 async function parseCommand(command: ConfigCommand): Promise<ParsedCommand | undefined> {
   const { words } = command;
   const curl = words.findIndex((word) => basename(word) === 'curl');

@@ -20,6 +20,7 @@ import { describeUnreadPatroni, findUnreadDynamicConfig } from './unread-patroni
 import { isFile } from './walk.js';
 import { describeMisfit, dropPrograms, fillNodes, lacksFile, printNodeFiles } from './fill-gaps.js';
 import { LooseChoice } from './loose-files.js';
+import { listEditFiles } from '../../programs/patroni/config-edits.js';
 import { isHaproxy } from '../../programs/haproxy/loose-file.js';
 import { chooseBesideProject, narrowDoubt, showsNoProxy } from './beside-project.js';
 import { describeUnread, Ledger, type LeftFile } from './ledger.js';
@@ -285,7 +286,7 @@ async function listProjectFiles({ tool, deployed, used }: Project): Promise<Take
     ),
     ...(deployed.dynamic ? [{ path: deployed.dynamic.path, kind: 'showConfig' as const }] : []),
     ...referenced,
-    ...used.map((path) => ({ path, kind: tool })),
+    ...[...used, ...(await listEditFiles(deployed.configCommands ?? []))].map((path) => ({ path, kind: tool })),
   ];
   return all.filter((file, index) => all.findIndex(({ path }) => path === file.path) === index);
 }
