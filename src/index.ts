@@ -7,8 +7,12 @@ export type { RunScenarioOptions } from './commands/library/options.js';
 export { startCluster } from './commands/library/start-cluster.js';
 export type {
   ClusterOptions,
+  ConnectionOptions,
+  Connections,
   ConnectionStrings,
   FaultInput,
+  Measurement,
+  MeasureOptions,
   StepInput,
   TestCluster,
 } from './commands/library/cluster.js';

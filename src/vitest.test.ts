@@ -22,7 +22,7 @@ vi.mock('./commands/library/start-cluster.js', () => ({
   openCluster: async ({ title }: { title: string }) => {
     const outcome = endRun(title.split(' > ').at(-1) ?? '');
     const cluster = { directory: (await outcome).directory, finish: () => outcome };
-    return { cluster, reportErrors: () => outcome, hasOpenStep: () => false };
+    return { cluster, reportErrors: () => outcome, hasOpenStep: () => false, stopMeasuring: () => outcome };
   },
 }));
 vi.mock('./commands/library/reaper.js', () => ({ startReaper: () => () => undefined }));

@@ -29,6 +29,8 @@ export interface ClientStart extends Base {
   route: string;
   settings: Record<string, string | number | boolean>;
   service?: ServiceRecord;
+  /** A function that a test measures. Nothing is known of its rows. */
+  isFunction?: true;
 }
 
 /** One request of a client, from before it asks its pool for a connection. `t` is when it ended. */

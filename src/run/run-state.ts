@@ -10,7 +10,7 @@ import type { ResolvedStack } from '../cluster/topology/resolve-stack.js';
 import type { RunDirectory } from './output/directory.js';
 import type { UserProject } from './stack/start-stack.js';
 import type { StackPool } from './stack/stack-pool.js';
-import type { Targets } from './load/targets.js';
+import type { ReadyStack } from './parts/part.js';
 import type { ClusterView } from './observe/view.js';
 import type { StateListener } from './state/protect.js';
 import type { ServiceConsent } from '../scenario/file/commands.js';
@@ -42,7 +42,7 @@ export interface RunOptions extends ResolvedStack, UserProject, ServiceConsent {
   /** The command that repeats the run; `run` with its options by default. */
   reproduce?: string | undefined;
   /** Called when the load is steady, for steps that are not known before. It adds each to the scenario's. */
-  liveSteps?: ((run: RunState, targets: Targets) => AsyncIterable<Step>) | undefined;
+  liveSteps?: ((run: RunState, stack: ReadyStack) => AsyncIterable<Step>) | undefined;
   /** Aborted with the reason when the user stops the run. */
   signal: AbortSignal;
   stateListener?: StateListener | undefined;

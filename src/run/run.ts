@@ -224,7 +224,7 @@ class Run implements RunState {
       return awaitRecovered();
     };
     const patient = { ...context, view: this.view, listUnanswered: workload.listUnanswered };
-    const steps = this.options.liveSteps?.(this, targets) ?? scenario.steps;
+    const steps = this.options.liveSteps?.(this, ready) ?? scenario.steps;
     await runRounds(
       { ...scenario, steps },
       {

@@ -22,7 +22,7 @@ export async function clusterScenario(options: ClusterOptions): Promise<{ scenar
     throw new UsageError('a cluster has no steps or rounds: call its inject() or step(), or use runScenario()');
   const entries = Object.entries(others).filter(([, value]) => value !== undefined);
   const known = [...new Set([...TEST_CLUSTER_OPTIONS, ...Object.keys(scenarioSchema.shape)])];
-  const [unknown] = entries.find(([key]) => !known.includes(key)) ?? [];
+  const unknown = Object.keys(others).find((key) => !known.includes(key));
   if (unknown !== undefined)
     throw new UsageError(`unknown option ${unknown}${didYouMean(unknown, known)}`, { code: 'SCENARIO_INVALID' });
   const request = parseOptions(Object.fromEntries(entries.filter(isRunOption)));

@@ -17,7 +17,15 @@ export interface ClusterOptions
     Partial<
       Omit<
         ScenarioInput,
-        'stack' | 'steps' | 'rounds' | 'expect' | 'clients' | 'clientsOption' | 'serviceOption' | 'userOptions'
+        | 'stack'
+        | 'steps'
+        | 'rounds'
+        | 'expect'
+        | 'clients'
+        | 'clientsOption'
+        | 'serviceOption'
+        | 'userOptions'
+        | 'testFunctions'
       >
     > {
   /** A scenario's `stack`, or the path of a stack file such as the twin that `patroni-chaos import` writes. */
@@ -35,19 +43,62 @@ export interface ConnectionStrings {
   readonly readOnlyConnectionString: string;
 }
 
+/** The parts of a connection string, under the names that most drivers take. */
+export interface ConnectionOptions {
+  /** Reading it or `port` throws on a route with several hosts, such as `libpq`. */
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  readonly password: string;
+  readonly database: string;
+}
+
+/** How an application reaches the cluster. `host` and `port` lead to the leader, also after a failover. */
+export interface Connections extends ConnectionStrings, ConnectionOptions {
+  readonly readOnly: ConnectionOptions;
+}
+
+export interface MeasureOptions {
+  /** Its name in the reports and in `expect.clients`. Default: `app`. */
+  name?: string | undefined;
+  /** Calls a second, from 1 to 1000. Default: 10. */
+  rate?: number | undefined;
+  /** The route that it connects through, if that is one of `cluster.routes`. */
+  route?: string | undefined;
+  /** How long it may take to recover once the cluster has. Default: `60s`. */
+  wait?: string | undefined;
+}
+
+/** A function that is being measured. */
+export interface Measurement {
+  /**
+   * Does now what the end of the test would do: heals all faults, waits until the cluster and the function have
+   * recovered, and ends the calls. After it, the test can count its rows and close its pool.
+   */
+  readonly stop: () => Promise<void>;
+}
+
 /**
  * A running cluster that is observed and under the harness's load. Steps run in the order of the calls. One that a
  * scenario could not have is refused with a UsageError `STEP_INVALID`, and the cluster stays usable.
  */
-export interface TestCluster extends ConnectionStrings, AsyncDisposable {
+export interface TestCluster extends Connections, AsyncDisposable {
   /** The further routes of `stack.routes`, by name. */
-  readonly routes: Readonly<Record<string, ConnectionStrings>>;
+  readonly routes: Readonly<Record<string, Connections>>;
   /** The superuser's URL for each Patroni node, by name. It bypasses all proxies. */
   readonly nodes: Readonly<Record<string, string>>;
   /** The run directory. It has the reports once the cluster is down. */
   readonly directory: string;
   /** The node that has the leader key now; null: none. */
   readonly leader: () => string | null;
+  /**
+   * Calls `code` at a steady rate until the test ends, as one more client of the run. A call that throws has failed,
+   * and one that never settles hangs. `code` gets the number of the call. Resolves when it works.
+   * @throws what the first call has thrown.
+   */
+  readonly measure: (code: (call: number) => unknown, options?: MeasureOptions) => Promise<Measurement>;
+  /** Asks Patroni for a switchover, and resolves with the new leader as `waitForFailover` does. */
+  readonly switchover: (options?: { candidate?: string | undefined }) => Promise<string>;
   /** Resolves with the nodes that the fault hit, when it has taken effect, or is armed, and its `hold` is over. */
   readonly inject: <Hold extends string = string>(fault: FaultInput & SpelledFault<Hold>) => Promise<string[]>;
   /**

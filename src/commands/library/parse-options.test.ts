@@ -1,14 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { packageRoot } from '../../core/paths.js';
 import { parseRequest } from '../request/request.js';
 import { clusterScenario } from './cluster-scenario.js';
 import type { RunScenarioOptions } from './options.js';
 import { ALL_OPTIONS, parseOptions } from './parse-options.js';
 import { runScenario } from './run-scenario.js';
-
-afterEach(() => vi.restoreAllMocks());
 
 it('makes the request of the command line', () => {
   const options = {
@@ -42,12 +40,10 @@ it.for([
   );
 });
 
-it('only warns of an option that is like none of ours', () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  parseOptions({ jiraTicket: 'x', seed: 1 } as RunScenarioOptions);
-  expect(warn.mock.calls.map(([text]) => text)).toEqual([
-    expect.stringMatching(/^unknown option jiraTicket .*ignores/),
-  ]);
+it('also refuses an option that is like none of ours, or has no value', async () => {
+  const options = { jiraTicket: undefined, seed: 1 };
+  expect(() => parseOptions(options)).toThrow(/^unknown option jiraTicket/);
+  await expect(clusterScenario(options)).rejects.toThrow(/^unknown option jiraTicket/);
 });
 
 const own = { name: 'own', expect: { leader: 'any', writeOutage: 'any' } } as const;

@@ -103,19 +103,14 @@ export function parseOptions(options: RunScenarioOptions, ownOptions: readonly s
   const given = Object.entries(options).flatMap(([name, value]) =>
     value === undefined || value === false ? [] : name,
   );
-  const known = [...ALL_OPTIONS, ...ownOptions];
-  const unknownNames = Object.keys(options).filter((name) => !known.includes(name));
-  const unknown = unknownNames.map((name) => describeUnknown(name, known));
   // With an ignored `RTO`, the test would pass without its limit.
-  if (unknownNames.some((name) => findMeant(name, known) !== undefined)) refuse(unknown);
+  const unknown = listUnknown(options, [...ALL_OPTIONS, ...ownOptions]);
+  if (unknown.length > 0) refuse(unknown);
   const [place, ...otherPlaces] = given.filter((name) => namesPlace({ [name]: '' }));
   if (place !== undefined) {
     const excluded = given.filter((name) => [...otherPlaces, ...NOT_ON_PROJECTS, 'keep'].includes(name));
-    // A warning is too little here: with an ignored `dryRun` or `contxt`, the faults would hit a real cluster.
-    const problems = [...unknown, ...excluded.map((name) => `option ${name} cannot be used with ${place}`)];
-    if (problems.length > 0) refuse(problems);
+    if (excluded.length > 0) refuse(excluded.map((name) => `option ${name} cannot be used with ${place}`));
   }
-  for (const message of unknown) process.emitWarning(`${message}. The run ignores it.`, 'PatroniChaosWarning');
   const { allowFaults, rto: rtoMs, rpo: rpoMs, ...choices } = data;
   const consent =
     Array.isArray(allowFaults) && place !== undefined
@@ -124,6 +119,22 @@ export function parseOptions(options: RunScenarioOptions, ownOptions: readonly s
   const attach = place === undefined && isAttached(options) ? { attach: true } : {};
   const all = { ...choices, rtoMs, rpoMs, ...consent, ...attach, keep: options.keep };
   return sortOptions(all, nameTarget(partOf(TARGET, all)));
+}
+
+/** Checks the options of a method of a cluster. @throws UsageError `OPTIONS_INVALID` */
+export function parseMethodOptions<Shape extends z.ZodRawShape>(
+  method: string,
+  shape: Shape,
+  options: unknown = {},
+): z.infer<z.ZodObject<Shape>> {
+  if (typeof options !== 'object' || options === null) refuse([`${method}: expected its options as an object`]);
+  const { data, error } = z.object(shape).safeParse(options);
+  const problems = [
+    ...listUnknown(options, Object.keys(shape)),
+    ...(error?.issues ?? []).map(({ path, message }) => `option ${path.join('.')}: ${message}`),
+  ];
+  if (!data || problems.length > 0) refuse(problems.map((problem) => `${method}: ${problem}`));
+  return data;
 }
 
 /** Whether a run on a test cluster uses the stack of `up`. @throws UsageError `OPTIONS_INVALID` */
@@ -138,8 +149,12 @@ function findMeant(name: string, known: readonly string[]): string | undefined {
   return nearest(name, known)[0] ?? known.find((one) => name.toLowerCase().startsWith(one.toLowerCase()));
 }
 
-function describeUnknown(name: string, known: readonly string[]): string {
-  return `unknown option ${name} (the nearest is ${findMeant(name, known) ?? closest(name, known)})`;
+function listUnknown(options: object, known: readonly string[]): string[] {
+  const advise = (name: string): string =>
+    known.length === 0 ? 'it takes none' : `the nearest is ${findMeant(name, known) ?? closest(name, known)}`;
+  return Object.keys(options)
+    .filter((name) => !known.includes(name))
+    .map((name) => `unknown option ${name} (${advise(name)})`);
 }
 
 function refuse(problems: readonly string[]): never {

@@ -56,7 +56,12 @@ it('writes URLs for proxies, lists of hosts and nodes', () => {
   const { host, port, user, password, database } = new Client(urls.connectionString);
   expect({ host, port, user, password, database }).toEqual(node);
   expect(urls.nodes).toEqual({ a: urls.connectionString });
-  expect(urls.routes['libpq']).toEqual({
+  expect(urls).toMatchObject({ ...node, readOnly: node });
+  expect(() => urls.routes['libpq']?.host).toThrow(/several hosts/);
+  const login = { user: 'app', password: 'p', database: 'shop' };
+  expect(JSON.parse(JSON.stringify(urls.routes['libpq']))).toEqual({
+    ...login,
+    readOnly: login,
     connectionString: 'postgresql://app:p@127.0.0.1:5000,[::1]:5001/shop?target_session_attrs=read-write',
     readOnlyConnectionString: 'postgresql://app:p@127.0.0.1:5000,[::1]:5001/shop?load_balance_hosts=random',
   });

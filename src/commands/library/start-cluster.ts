@@ -1,8 +1,9 @@
+import { z } from 'zod';
 import { ChaosError, EnvironmentError, ExitCode, InterruptedError, UsageError } from '../../core/errors.js';
 import { formatDuration } from '../../core/units.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunState } from '../../run/run-state.js';
-import type { Targets } from '../../run/load/targets.js';
+import type { ReadyStack } from '../../run/parts/part.js';
 import { CommitLoop } from '../../scenario/faults/commits/lose-each.js';
 import { checkScenario, type StackContext } from '../../scenario/file/check.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
@@ -11,10 +12,11 @@ import { topologyOf } from '../../cluster/topology/topology.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, WaitTimeout, type Seen } from '../../core/wait.js';
 import { clusterScenario } from './cluster-scenario.js';
-import type { ClusterOptions, TestCluster } from './cluster.js';
+import type { ClusterOptions, StepInput, TestCluster } from './cluster.js';
 import { connectionStringsOf } from './connection-strings.js';
+import { MeasuredFunctions } from './measured-functions.js';
 import type { RunOutcome } from './outcome.js';
-import { isAttached } from './parse-options.js';
+import { isAttached, parseMethodOptions } from './parse-options.js';
 import { prepareAndRun } from './prepare-and-run.js';
 import { readError } from './read-error.js';
 import type { SharedPool } from './shared-pool.js';
@@ -28,9 +30,10 @@ const ON_WARM_STACK = { steady: '500ms', after: '500ms' };
 /** A run that waits for its steps. */
 interface WaitingRun {
   run: RunState;
-  targets: Targets;
+  stack: ReadyStack;
   context: StackContext;
   queue: StepQueue;
+  functions: MeasuredFunctions;
   running: Promise<RunOutcome>;
   reportErrors: ReportErrors;
 }
@@ -51,6 +54,8 @@ export interface OpenCluster {
   cluster: TestCluster;
   reportErrors: ReportErrors;
   hasOpenStep: () => boolean;
+  /** Ends all measurements. The run's outcome tells if it has ended meanwhile. */
+  stopMeasuring: () => Promise<unknown>;
 }
 
 /** As `startCluster`. With `shared`, the stack is that of the pool, and stays there. */
@@ -62,11 +67,13 @@ export async function openCluster(options: ClusterOptions, shared?: SharedPool):
   const profile = await loadProfile(scenario.stack.profile);
   const context = { topology: await topologyOf(scenario.stack), profile };
   return new Promise((resolve, reject) => {
-    const liveSteps = (run: RunState, targets: Targets): StepQueue => {
+    const liveSteps = (run: RunState, stack: ReadyStack): StepQueue => {
       const queue = new StepQueue(run, context);
       const reportErrors = collectFailures(run, running);
-      const cluster = clusterOf({ run, targets, context, queue, running, reportErrors });
-      resolve({ cluster, reportErrors, hasOpenStep: () => queue.hasOpenStep });
+      const functions = new MeasuredFunctions(run, stack, queue);
+      const cluster = clusterOf({ run, stack, context, queue, functions, running, reportErrors });
+      const stopMeasuring = () => Promise.race([functions.stop(), running]);
+      resolve({ cluster, reportErrors, hasOpenStep: () => queue.hasOpenStep, stopMeasuring });
       return queue;
     };
     const running = prepareAndRun(
@@ -79,10 +86,11 @@ export async function openCluster(options: ClusterOptions, shared?: SharedPool):
 }
 
 function clusterOf(waiting: WaitingRun): TestCluster {
-  const { run, targets, queue, running, reportErrors } = waiting;
-  const completed = (step: Promise<HistoryEvent[]>) =>
-    Promise.race([step, running.then(throwEnded)]).then(requireReached);
-  const step: TestCluster['step'] = async (input) => {
+  const { run, stack, queue, functions, running, reportErrors } = waiting;
+  const whileRunning = <T>(work: Promise<T>): Promise<T> => Promise.race([work, running.then(throwEnded)]);
+  const completed = (step: Promise<HistoryEvent[]>) => whileRunning(step).then(requireReached);
+  const step = async (input: StepInput, options?: unknown): Promise<void> => {
+    refuseOptions('step', options);
     await completed(queue.add(input));
   };
   let isFinishing = false;
@@ -91,33 +99,49 @@ function clusterOf(waiting: WaitingRun): TestCluster {
     if (!isFinishing) run.crash(new InterruptedError('its caller'));
     await reportErrors([]);
   };
-  return {
-    ...connectionStringsOf(targets, run.directory.path),
+  const waitForFailover = async (options?: unknown): Promise<string> => {
+    refuseOptions('waitForFailover', options);
+    await step({ wait: 'until-failover' });
+    await whileRunning(awaitRouted(run));
+    return run.view.lastLeader ?? '';
+  };
+  const members: Omit<TestCluster, keyof ReturnType<typeof connectionStringsOf>> = {
     directory: run.directory.path,
     leader: () => run.view.leader,
     step,
-    inject: async (fault) => {
+    measure: async (code, options) => {
+      const measured = await whileRunning(functions.start(code, options));
+      return { stop: () => whileRunning(functions.stop([measured])) };
+    },
+    switchover: async (options) => {
+      const { candidate } = parseMethodOptions('switchover', { candidate: z.string().optional() }, options);
+      await step({ fault: 'operation', operation: 'switchover', target: 'leader', candidate });
+      return waitForFailover();
+    },
+    inject: async (fault, options?: unknown) => {
+      refuseOptions('inject', options);
       const events = await completed(queue.add(fault));
       return listNodesHit(events);
     },
-    loseEachCommitAnswer: async (code, { reset } = {}) => {
-      const loop = new CommitLoop({ run: code, reset });
+    loseEachCommitAnswer: async (code, options) => {
+      parseMethodOptions('loseEachCommitAnswer', { reset: z.function().optional() }, options);
+      const loop = new CommitLoop({ run: code, reset: options?.reset });
       const [ended] = await Promise.allSettled([completed(queue.runLoop(loop))]);
       if (loop.thrown) throw loop.thrown.error;
       if (ended.status === 'rejected') throw ended.reason;
       return loop.lost;
     },
-    waitForFailover: async () => {
-      await step({ wait: 'until-failover' });
-      await Promise.race([awaitRouted(run), running.then(throwEnded)]);
-      return run.view.lastLeader ?? '';
-    },
+    waitForFailover,
     heal: async (id = 'all') => {
       await completed(id === 'all' ? queue.healAll() : queue.add({ heal: id }));
     },
-    waitForRecovery: () => step({ wait: 'until-recovered' }),
-    finish: async ({ error } = {}) => {
-      if (!isFinishing) queue.close();
+    waitForRecovery: async (options?: unknown) => {
+      refuseOptions('waitForRecovery', options);
+      await step({ wait: 'until-recovered' });
+    },
+    finish: async (test) => {
+      const { error } = parseMethodOptions('finish', { error: z.unknown().optional() }, test);
+      if (!isFinishing) queue.close(() => functions.stop());
       isFinishing = true;
       const errors = error === undefined || error === null ? [] : [readError(error)];
       return requireFittingExpect(await reportErrors(errors), waiting);
@@ -125,6 +149,12 @@ function clusterOf(waiting: WaitingRun): TestCluster {
     stop,
     [Symbol.asyncDispose]: stop,
   };
+  return Object.assign(connectionStringsOf(stack.targets, run.directory.path), members);
+}
+
+/** For a method without options. As a callback of `then` or `map` it gets other arguments, which are no mistake. */
+function refuseOptions(method: string, given: unknown): void {
+  if (typeof given === 'object' && given !== null && !Array.isArray(given)) parseMethodOptions(method, {}, given);
 }
 
 /** The nodes of the injections that began in these events and were not passed over. An armed one takes effect later. */

@@ -75,9 +75,15 @@ export class StepQueue implements AsyncIterable<Step> {
     return this.request(() => (issuesOfNext(step, scenario, this.context).length === 0 ? step : null));
   }
 
-  /** Lets the run go on to its end, after the steps that are queued and a heal. */
-  close(): void {
+  /** Runs `task` after the steps that are queued, and before later ones. */
+  async runBetweenSteps(task: () => Promise<unknown>): Promise<void> {
+    await this.request(() => task().then(() => null));
+  }
+
+  /** Lets the run go on to its end, after the steps that are queued, those that `addLast` queues, and a heal. */
+  close(addLast?: () => Promise<void>): void {
     this.isInLoop = false;
+    addLast?.().catch(this.run.crash);
     this.healAll().catch(this.run.crash);
     this.emitter.emit('request', null);
   }

@@ -9,10 +9,10 @@ export interface ProgramListener {
   onProblem: (problem: string, lastLines: string[]) => void;
 }
 
-/** What makes the requests of one client: a driver in its container, or the harness for an HTTP service. */
+/** What makes the requests of one client: a driver in its container, or the harness for a service or a function. */
 export interface ClientProgram {
   /** What the history says of it beyond its name. */
-  describeStart: (route: ClusterRoute) => Pick<ClientStart, 'service'>;
+  describeStart: (route: ClusterRoute) => Pick<ClientStart, 'service' | 'isFunction'>;
   describeEnd: () => Pick<ClientEnd, 'driver' | 'lastLines' | 'loggedError'>;
   /** Throws, before there is a stack, if it cannot start. */
   check?: () => Promise<void>;

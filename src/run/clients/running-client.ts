@@ -7,7 +7,12 @@ import type { ClientEnd, ClientWrite, StatementError } from '../../history/clien
 import { hasImage } from '../../infra/images/images.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import type { Client } from '../../scenario/clients/schema.js';
-import { assessRecovery, PROOF_REQUESTS, type Recovery } from '../../verdict/measure/outage/recovery.js';
+import {
+  assessRecovery,
+  FIRST_SUCCESSES,
+  PROOF_REQUESTS,
+  type Recovery,
+} from '../../verdict/measure/outage/recovery.js';
 import type { ReadyStack } from '../parts/part.js';
 import { stamp, type RunState } from '../run-state.js';
 import type { ClientProgram, ProgramListener } from './program.js';
@@ -19,8 +24,6 @@ export interface RecoveryContext {
   listErrors: () => StatementError[];
 }
 
-/** Successful writes in a row that show that a client works, and at which pace. */
-const FIRST_SUCCESSES = 3;
 const POLL_MS = 200;
 /** A service's errors and latency after the fault are compared with those of this time before it. */
 const BASELINE_MS = 8000;

@@ -84,7 +84,7 @@ export function areWritesDown(view: ClusterView, sinceMs: number, routes?: reado
  */
 export async function outlastRto(scenario: Scenario, context: Context): Promise<void> {
   const { view, clock, signal } = context;
-  const { load, clients, stack } = scenario;
+  const { load, clients, testFunctions, stack } = scenario;
   const beganMs = clock.now();
   const patienceMs = outlast(findUsersLimitMs(scenario), scenario);
   const endMs = view.lastFaultAt + patienceMs;
@@ -96,7 +96,9 @@ export async function outlastRto(scenario: Scenario, context: Context): Promise<
   const writers = [...Array(load.writers).keys(), ...ofRoutes];
   const sinceMs = Math.max(view.lastFaultAt, view.leaderChangedAt);
   const mayPoolHang =
-    clients !== undefined && listClientLimitsMs(scenario).length > 0 && view.oldLeader !== view.lastLeader;
+    (clients ?? testFunctions) !== undefined &&
+    listClientLimitsMs(scenario).length > 0 &&
+    view.oldLeader !== view.lastLeader;
   /** The last success of each one that is still down. */
   const listDownMs = (): number[] => [
     ...(mayPoolHang ? [0] : []),

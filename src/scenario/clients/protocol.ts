@@ -5,8 +5,8 @@ import type { ConnectAttempt } from '../../history/events.js';
 export const PROTOCOL_VERSION = 1;
 
 /** A client in a tight loop must not fill the harness's memory. At the usual pace this lasts a day. */
-const MOST_REQUESTS = 500_000;
-const LONGEST_TEXT = 300;
+export const MOST_REQUESTS = 500_000;
+export const LONGEST_TEXT = 300;
 /** Two readings of one kernel's CLOCK_MONOTONIC are closer than this. */
 const ONE_CLOCK_MS = 5000;
 
@@ -34,11 +34,13 @@ const lineSchema = z.discriminatedUnion('type', [
 
 type Line<Type = string> = Extract<z.infer<typeof lineSchema>, { type: Type }>;
 
+type Sparse<One extends Line<'begin' | 'ok' | 'error'>> = Pick<One, 'type' | 'id'> & Partial<One>;
+
 /** A request of a client, on the clock of the run. */
 export interface Request {
-  begin: Line<'begin'>;
+  begin: Sparse<Line<'begin'>>;
   /** Null: none had come when the client ended. */
-  answer: Line<'ok' | 'error'> | null;
+  answer: Sparse<Line<'ok'>> | Sparse<Line<'error'>> | null;
   startMs: number;
   endMs: number;
   /** When its session was open, if it was the first on it. */

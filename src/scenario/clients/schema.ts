@@ -17,21 +17,20 @@ const ADDRESS =
   /^(dataSource\.)?(pg)?(host|hostaddr|port|dbname|database|service|conninfo|jdbcUrl|user(name)?|password)$/i;
 /** The name of a service that has no other. */
 export const APP = 'app';
-const DEFAULT_WAIT_MS = 60_000;
+export const DEFAULT_WAIT_MS = 60_000;
 
 const wordSchema = z.enum(CLIENT_WORDS);
 const valueSchema = z.union([z.string(), z.number(), z.boolean()], {
   error: 'expected a string, a number, true or false',
 });
 
+export const clientNameSchema = z
+  .string()
+  .regex(/^(?!all$)[A-Za-z0-9][\w.-]{0,39}$/, 'expected a word other than all, of up to 40 of A-Z, a-z, 0-9 and ._-');
+
 const entrySchema = z
   .strictObject({
-    name: z
-      .string()
-      .regex(
-        /^(?!all$)[A-Za-z0-9][\w.-]{0,39}$/,
-        'expected a word other than all, of up to 40 of A-Z, a-z, 0-9 and ._-',
-      )
+    name: clientNameSchema
       .optional()
       .describe("Its name in reports and in `expect.clients`; by default the driver's, the image's, or app."),
     driver: z.enum(DRIVER_NAMES).optional(),

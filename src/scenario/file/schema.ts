@@ -170,6 +170,11 @@ const plainSchema = z.strictObject({
     .optional()
     .meta({ readOnly: true })
     .describe("It is an application's test, which gave these keys of `expect`: written by the library."),
+  testFunctions: z
+    .array(z.string())
+    .optional()
+    .meta({ readOnly: true })
+    .describe('The names of the functions that this test measured as clients: written by the library.'),
   ...builtInShape,
   filesSay: filesSaySchema,
 });

@@ -135,6 +135,24 @@ export class SharedCluster {
       get readOnlyConnectionString() {
         return read().readOnlyConnectionString;
       },
+      get host() {
+        return read().host;
+      },
+      get port() {
+        return read().port;
+      },
+      get user() {
+        return read().user;
+      },
+      get password() {
+        return read().password;
+      },
+      get database() {
+        return read().database;
+      },
+      get readOnly() {
+        return read().readOnly;
+      },
       get routes() {
         return read().routes;
       },
@@ -145,12 +163,14 @@ export class SharedCluster {
         return read().directory;
       },
       leader: () => read().leader(),
-      inject: async (fault) => (await call()).inject(fault),
+      measure: async (...args) => (await call()).measure(...args),
+      switchover: async (...args) => (await call()).switchover(...args),
+      inject: async (...args) => (await call()).inject(...args),
       loseEachCommitAnswer: async (code, options) => (await call()).loseEachCommitAnswer(code, options),
-      step: async (step) => (await call()).step(step),
+      step: async (...args) => (await call()).step(...args),
       heal: async (id) => (await call()).heal(id),
-      waitForFailover: async () => (await call()).waitForFailover(),
-      waitForRecovery: async () => (await call()).waitForRecovery(),
+      waitForFailover: async (...args) => (await call()).waitForFailover(...args),
+      waitForRecovery: async (...args) => (await call()).waitForRecovery(...args),
       finish: async (test) => (await call()).finish(test),
       stop,
       [Symbol.asyncDispose]: stop,

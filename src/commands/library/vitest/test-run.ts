@@ -17,6 +17,19 @@ import { nameScenario, type TestName } from './name-test.js';
 
 export type FixtureOptions = Omit<ClusterOptions, 'signal'>;
 
+/** The runs that each test has begun. */
+const runsOfTest = new WeakMap<object, TestRun[]>();
+
+/**
+ * Ends the measurements of a test. Call it in `afterEach`: vitest tears down a fixture that depends on the cluster, such
+ * as a pool, after those hooks and before the cluster.
+ */
+export async function stopMeasuring(task: TestContext['task']): Promise<void> {
+  const runs = runsOfTest.get(task) ?? [];
+  runsOfTest.delete(task);
+  await Promise.all(runs.map((run) => run.stopMeasuring()));
+}
+
 /** The run of one test of a fixture, from its start to the test's verdict. */
 export class TestRun {
   /** Resolves when the test's code may begin. */
@@ -29,6 +42,7 @@ export class TestRun {
   private isJudgedByTest = false;
   private isAnnounced = false;
   private hasTimedOut = false;
+  private open: OpenCluster | undefined;
   private ending: Promise<void> | undefined;
 
   /** `context` is absent where vitest gives none. With `shared`, the stack outlives the test. */
@@ -46,15 +60,15 @@ export class TestRun {
       options.onEvent?.(event);
     };
     this.opening = openCluster({ title: test.title, ...options, name, signal, onEvent }, shared);
-    let isOpen = false;
-    this.cluster = this.opening.then(({ cluster }) => {
-      isOpen = true;
-      return this.handOver(cluster);
+    this.cluster = this.opening.then((open) => {
+      this.open = open;
+      return this.handOver(open.cluster);
     }, throwNotStarted);
+    if (context) runsOfTest.set(context.task, [...(runsOfTest.get(context.task) ?? []), this]);
     context?.signal.addEventListener('abort', () => {
       this.hasTimedOut = (context.signal.reason as Error | undefined)?.name !== 'TestRunAbortError';
       // A test that timed out is judged like any failed one, and other tests still need a shared stack to come up.
-      if (!this.hasTimedOut || !(isOpen || (shared && !isAttached(options))))
+      if (!this.hasTimedOut || !(this.open || (shared && !isAttached(options))))
         this.interruption.abort(new InterruptedError('vitest'));
     });
   }
@@ -64,6 +78,11 @@ export class TestRun {
     if (this.isAnnounced) return;
     this.isAnnounced = true;
     this.runningTest?.annotate(`report: ${join(directory, 'report.html')}`, 'patroni-chaos').catch(() => undefined);
+  }
+
+  /** Leaves a test that has timed out in a step to `end`, which does not wait for that step. */
+  async stopMeasuring(): Promise<void> {
+    if (!this.ending && !(this.hasTimedOut && this.open?.hasOpenStep())) await this.open?.stopMeasuring();
   }
 
   /** Ends the run, and writes the test's errors into its reports. @throws if the run fails a test that has passed. */
@@ -88,7 +107,9 @@ export class TestRun {
       if (this.runningTest) await attachReport(outcome, this.runningTest);
       return watchVerdict(outcome, () => (this.isJudgedByTest = true));
     };
-    return { ...cluster, finish, stop, [Symbol.asyncDispose]: stop };
+    // A spread would drop a `host` that only throws.
+    const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(cluster)) as TestCluster;
+    return Object.assign(copy, { finish, stop, [Symbol.asyncDispose]: stop });
   }
 
   /** Vitest takes no annotation once the test has ended or timed out. */

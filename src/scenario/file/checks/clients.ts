@@ -25,17 +25,20 @@ export function clientRouteIssues(scenario: Scenario, { topology }: Pick<StackCo
 }
 
 export function listExpectationIssues(
-  scenario: Pick<Scenario, 'clients'> & { expect: Pick<Scenario['expect'], 'clients'> },
+  scenario: Pick<Scenario, 'clients' | 'testFunctions'> & { expect: Pick<Scenario['expect'], 'clients'> },
 ): Issue[] {
   const clients = clientsOf(scenario.clients);
   const issues: Issue[] = [];
-  const names = clients.length === 0 ? [] : ['all', ...clients.map(({ name }) => name)];
+  const { testFunctions = [] } = scenario;
+  const own = [...clients.map(({ name }) => name), ...testFunctions];
+  const names = own.length === 0 ? [] : ['all', ...own];
   const known = names.length === 0 ? 'it has none: add `clients: all`' : oneOf(names);
   for (const name of Object.keys(scenario.expect.clients ?? {}).filter((one) => !names.includes(one))) {
     const message = `expected a client of the run (${known}), got ${name}${didYouMean(name, names)}`;
     issues.push({ path: ['expect', 'clients', name], atKey: true, message });
   }
-  for (const { name } of clients.filter(({ url, stored }) => url !== undefined && stored === undefined)) {
+  const unchecked = clients.filter(({ url, stored }) => url !== undefined && stored === undefined);
+  for (const name of [...unchecked.map((one) => one.name), ...testFunctions]) {
     for (const key of ['lost', 'doubled'] as const) {
       const message = `expected ${key} only for a service with a \`stored\` query, which ${name} lacks`;
       if ((scenario.expect.clients?.[name]?.[key] ?? 'any') !== 'any')

@@ -61,6 +61,8 @@ export interface Recovery {
   hiddenRefusals: StatementError[];
 }
 
+/** Successful writes in a row that show that a client works, and at which pace. */
+export const FIRST_SUCCESSES = 3;
 export const PROOF_REQUESTS = 100;
 /** An outage is over once requests have succeeded for this long. A pool with some bad connections is still down. */
 const STEADY_MS = 2000;

@@ -8,6 +8,7 @@ import { grouped } from '../../../core/grouped.js';
 import { groupByFailure } from '../outage/downtime.js';
 import {
   assessRecovery,
+  FIRST_SUCCESSES,
   type ClientOutage,
   type ClientRequest,
   type Recovery,
@@ -25,7 +26,7 @@ import {
 } from './services.js';
 
 /** What one client went through, from the first fault on. */
-export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
+export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings' | 'isFunction'> {
   name: string;
   /** The driver and its version, as the client named them. */
   driver: string | null;
@@ -99,7 +100,8 @@ export function outcomeOf(
   const { outages } = recovery;
   const acks = writes.filter(({ outcome }) => outcome === 'ok');
   const excess = outages.flatMap((one) => without(one, outage.all));
-  const isKnown = ends.length > 0 && evidence.requests.some(({ outcome, t }) => outcome === 'ok' && t <= watch.faultMs);
+  const sawFault = ends.length > 0 && !(start.isFunction && watch.endMs < watch.faultMs);
+  const isKnown = sawFault && evidence.requests.some(({ outcome, t }) => outcome === 'ok' && t <= watch.faultMs);
   const state = broken ? 'broken' : !isKnown ? 'unknown' : recovery.flaw ? 'not-recovered' : 'recovered';
   const isBehind =
     state === 'recovered' ? totalOf(excess) > STUCK_MS : state === 'not-recovered' && totalOf(excess) > RECONNECT_MS;
@@ -112,6 +114,7 @@ export function outcomeOf(
     name,
     route,
     settings,
+    ...(start.isFunction && { isFunction: true }),
     driver: ends[0]?.driver ?? null,
     state,
     outages,
@@ -126,7 +129,7 @@ export function outcomeOf(
     outlastedFault: outages.some((one) => outlastsFault(one, writes, analysis)),
     acknowledged: acks.length,
     ...failuresOf(evidence.requests, { fromMs: watch.faultMs, toMs: watch.endMs }),
-    ...(start.service ? { lost: null, doubled: null } : countDriverLosses(start, acks, analysis)),
+    ...(start.service || start.isFunction ? { lost: null, doubled: null } : countDriverLosses(start, acks, analysis)),
     ...(broken ? { problem: broken.problem ?? '', lastLines: broken.lastLines ?? [] } : {}),
     ...judgeService(start, writes, { recovery, watch }, analysis),
     evidence: [(broken ?? ends[0] ?? start).id, ...(cause ? cause.evidence : [])],
@@ -144,14 +147,19 @@ export function findFaultMs({ facts }: Analysis): number {
   return facts.firstFaultMs ?? phaseStart(facts.phases, 'faults') ?? facts.load.fromMs;
 }
 
-function buildWatch(
-  { service }: ClientStart,
-  evidence: Evidence,
-  end: ClientEnd | undefined,
-  analysis: Analysis,
-): Watch {
+/** A function starts in the middle of a test, so its first fault may not be the run's. */
+function findOwnFaultMs(start: ClientStart, { requests }: Evidence, analysis: Analysis): number {
+  if (!start.isFunction) return findFaultMs(analysis);
+  const { faults, steps } = analysis.facts;
+  const later = [...faults, ...steps.filter(({ effect }) => effect !== 'none')].filter(({ t }) => t > start.t);
+  // Without any, its first requests show its pace.
+  return later.length > 0 ? Math.min(...later.map(({ t }) => t)) : (requests[FIRST_SUCCESSES - 1]?.t ?? start.t);
+}
+
+function buildWatch(start: ClientStart, evidence: Evidence, end: ClientEnd | undefined, analysis: Analysis): Watch {
   const { facts, outage } = analysis;
-  const faultMs = findFaultMs(analysis);
+  const { service } = start;
+  const faultMs = findOwnFaultMs(start, evidence, analysis);
   const endMs = end?.t ?? facts.load.toMs;
   // A client that broke, or whose run was broken off, was never told that the cluster was healthy.
   const backMs = service ? Math.max(faultMs, outage.all.at(-1)?.toMs ?? 0) : Infinity;
@@ -275,6 +283,8 @@ function describeLateRows({ name, service }: ClientOutcome): string[] {
 
 /** Limits the headline's sentence on lost writes to those that were looked for. */
 export function describeUncheckedData(clients: readonly ClientOutcome[]): string {
-  const names = clients.filter(({ service, lost }) => service && lost === null).map(({ name }) => name);
+  const names = clients
+    .filter(({ service, isFunction, lost }) => (service ?? isFunction) && lost === null)
+    .map(({ name }) => name);
   return names.length === 0 ? '' : `The data of ${formatList(names)} was not checked.`;
 }

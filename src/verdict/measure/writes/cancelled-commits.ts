@@ -77,7 +77,7 @@ function warnedCommits(facts: Facts): Commit[] {
 }
 
 function ofClient({ client, seq, startMs, t }: ClientWrite, { clients }: Facts): Commit {
-  const writer = clients.starts.find((start) => start.client === client && !start.service)?.writer;
+  const writer = clients.starts.find((start) => start.client === client && !start.service && !start.isFunction)?.writer;
   return { startMs, t, ...(writer !== undefined && { row: { writer, seq } }) };
 }
 
