@@ -1,4 +1,4 @@
-import { beforeAll, test, type TestContext } from 'vitest';
+import { afterEach, beforeAll, test as base, type TestAPI, type TestContext } from 'vitest';
 import { wallNow } from './core/clock.js';
 import { InterruptedError } from './core/errors.js';
 import type { ClusterOptions, TestCluster } from './commands/library/cluster.js';
@@ -14,7 +14,8 @@ import { attachReport } from './commands/library/vitest/attach-report.js';
 import { nameTest } from './commands/library/vitest/name-test.js';
 import { readError } from './commands/library/read-error.js';
 import { NO_TIMEOUT, SharedCluster } from './commands/library/vitest/shared-cluster.js';
-import { TestRun } from './commands/library/vitest/test-run.js';
+import { decorateTest } from './commands/library/vitest/decorate-test.js';
+import { stopMeasuring, TestRun, type FixtureOptions } from './commands/library/vitest/test-run.js';
 import type { ScenarioInput } from './scenario/file/schema.js';
 
 /** What a test may have besides the options of a run; its signal is the test's own. */
@@ -43,7 +44,7 @@ export function scenarioTest<Hold extends string = string, Profile extends strin
 ): void {
   const { title = nameOf(scenario), timeoutMs = TIMEOUT_MS, ...run } = options;
   waitForSlot(run);
-  test(title, { timeout: timeoutMs }, async (context) => {
+  base(title, { timeout: timeoutMs }, async (context) => {
     let outcome = await runInTest(scenario, run, context);
     try {
       await requirePass(outcome);
@@ -66,12 +67,27 @@ export function scenarioTest<Hold extends string = string, Profile extends strin
  */
 export function clusterFixture<Profile extends string = string>(
   options: Omit<ClusterOptions, 'signal'> & SpelledProfile<Profile> & SpelledStack<Profile> = {},
-): (context: object, use: (cluster: TestCluster) => Promise<void>) => Promise<void> {
-  waitForSlot(options);
-  const shared = new SharedCluster(options);
+): ClusterFixture {
+  addHooks(options);
+  return createFixture(options, new SharedCluster(options));
+}
+
+/**
+ * Vitest's `test` with the fixture `cluster`, and with a timeout of 10 minutes. For options or a scope, replace that
+ * fixture: `test.extend({ cluster: [clusterFixture({ rto: '30s' }), { scope: 'file' }] })`.
+ */
+export const test: TestAPI<{ cluster: TestCluster }> = decorateTest(
+  base.extend<{ cluster: TestCluster }>({ cluster: createFixture({}) }),
+  { timeoutMs: TIMEOUT_MS, onDeclare: () => addHooks({}) },
+);
+
+type ClusterFixture = (context: object, use: (cluster: TestCluster) => Promise<void>) => Promise<void>;
+
+/** Without `shared`, the fixture can only have the scope `test`. */
+function createFixture(options: FixtureOptions, shared?: SharedCluster): ClusterFixture {
   // Vitest reads the dependencies of a fixture from this destructuring. Only the scope `test` has a task.
   return async ({ task }: Partial<TestContext>, use) => {
-    if (!task) return shared.serve(use);
+    if (!task) return shared?.serve(use);
     const run = new TestRun(options, nameTest(task), task.context);
     // Vitest does not tear down a fixture whose test timed out during its set-up.
     task.context.onTestFinished(() => run.end(task), NO_TIMEOUT);
@@ -80,6 +96,12 @@ export function clusterFixture<Profile extends string = string>(
     await use(cluster);
     await run.end(task);
   };
+}
+
+/** Call it while vitest collects a file. */
+function addHooks(options: FixtureOptions): void {
+  waitForSlot(options);
+  afterEach(({ task }) => stopMeasuring(task), NO_TIMEOUT);
 }
 
 /**
