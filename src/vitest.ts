@@ -1,7 +1,7 @@
 import { afterEach, beforeAll, test as base, type TestAPI, type TestContext } from 'vitest';
 import { wallNow } from './core/clock.js';
 import { InterruptedError } from './core/errors.js';
-import type { ClusterOptions, TestCluster } from './commands/library/cluster.js';
+import type { TestCluster } from './commands/library/cluster.js';
 import { explain } from './commands/library/explain.js';
 import { reserveSlot } from './commands/library/cluster-slot.js';
 import type { RunScenarioOptions } from './commands/library/options.js';
@@ -9,7 +9,7 @@ import { isAttached, parseOptions } from './commands/library/parse-options.js';
 import { runRequest } from './commands/library/prepare-and-run.js';
 import { recordFailure } from './commands/library/record-failure.js';
 import type { RunOutcome } from './commands/library/outcome.js';
-import type { SpelledProfile, SpelledScenario, SpelledStack } from './commands/library/spelling.js';
+import type { SpelledCluster, SpelledName, SpelledRun, SpelledScenario } from './commands/library/spelling.js';
 import { attachReport } from './commands/library/vitest/attach-report.js';
 import { nameTest } from './commands/library/vitest/name-test.js';
 import { readError } from './commands/library/read-error.js';
@@ -37,9 +37,15 @@ const CLEAN_UP_MS = 120_000;
  * @param scenario A name, the path of a YAML file, or the scenario itself (see `defineScenario`).
  * @param inspect Further assertions on a run that passed.
  */
-export function scenarioTest<Hold extends string = string, Profile extends string = string>(
-  scenario: string | (ScenarioInput & SpelledScenario<Hold, Profile>),
-  options: ScenarioTestOptions & SpelledProfile<Profile> = {},
+export function scenarioTest<
+  Time extends string = string,
+  Word extends string = string,
+  Target extends string = string,
+  Bound extends string = string,
+  Name extends string = string,
+>(
+  scenario: SpelledName<Name> | SpelledScenario<Time, Word, Target, Bound>,
+  options: SpelledRun<ScenarioTestOptions, Time, Word> = {},
   inspect?: (outcome: RunOutcome) => Promise<void> | void,
 ): void {
   const { title = nameOf(scenario), timeoutMs = TIMEOUT_MS, ...run } = options;
@@ -65,9 +71,11 @@ export function scenarioTest<Hold extends string = string, Profile extends strin
  * causes it. A test that reads the verdict of `finish` decides what it means. Any other test
  * fails on every verdict but `pass`.
  */
-export function clusterFixture<Profile extends string = string>(
-  options: Omit<ClusterOptions, 'signal'> & SpelledProfile<Profile> & SpelledStack<Profile> = {},
-): ClusterFixture {
+export function clusterFixture<
+  Word extends string = string,
+  Time extends string = string,
+  Bound extends string = string,
+>(options: SpelledCluster<FixtureOptions, Time, Word, Bound> = {}): ClusterFixture {
   addHooks(options);
   return createFixture(options, new SharedCluster(options));
 }
@@ -76,12 +84,19 @@ export function clusterFixture<Profile extends string = string>(
  * Vitest's `test` with the fixture `cluster`, and with a timeout of 10 minutes. For options or a scope, replace that
  * fixture: `test.extend({ cluster: [clusterFixture({ rto: '30s' }), { scope: 'file' }] })`.
  */
-export const test: TestAPI<{ cluster: TestCluster }> = decorateTest(
-  base.extend<{ cluster: TestCluster }>({ cluster: createFixture({}) }),
-  { timeoutMs: TIMEOUT_MS, onDeclare: () => addHooks({}) },
-);
+export const test: ClusterTest = decorateTest(base.extend<{ cluster: TestCluster }>({ cluster: createFixture({}) }), {
+  timeoutMs: TIMEOUT_MS,
+  onDeclare: () => addHooks({}),
+}) as ClusterTest;
 
 type ClusterFixture = (context: object, use: (cluster: TestCluster) => Promise<void>) => Promise<void>;
+
+/** Vitest's own types would take a fixture with its scope for the value of `cluster`. */
+type ClusterTest = {
+  extend: (fixtures: {
+    cluster: ClusterFixture | [ClusterFixture, { scope: 'test' | 'file' | 'worker' }];
+  }) => TestAPI<{ cluster: TestCluster }>;
+} & TestAPI<{ cluster: TestCluster }>;
 
 /** Without `shared`, the fixture can only have the scope `test`. */
 function createFixture(options: FixtureOptions, shared?: SharedCluster): ClusterFixture {

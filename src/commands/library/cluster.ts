@@ -3,7 +3,7 @@ import type { LostAnswer } from '../../history/lost-answer.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 import type { RunOutcome } from './outcome.js';
 import type { TestClusterOptions } from './options.js';
-import type { SpelledFault, SpelledStep } from './spelling.js';
+import type { SpelledDuration, SpelledFault, SpelledStep, SpelledTarget, WithRules } from './spelling.js';
 
 /** A step, as written in a scenario. */
 export type StepInput = NonNullable<ScenarioInput['steps']>[number];
@@ -96,11 +96,18 @@ export interface TestCluster extends Connections, AsyncDisposable {
    * and one that never settles hangs. `code` gets the number of the call. Resolves when it works.
    * @throws what the first call has thrown.
    */
-  readonly measure: (code: (call: number) => unknown, options?: MeasureOptions) => Promise<Measurement>;
+  readonly measure: <Time extends string = string>(
+    code: (call: number) => unknown,
+    options?: WithRules<MeasureOptions, { wait: SpelledDuration<Time> }>,
+  ) => Promise<Measurement>;
   /** Asks Patroni for a switchover, and resolves with the new leader as `waitForFailover` does. */
-  readonly switchover: (options?: { candidate?: string | undefined }) => Promise<string>;
+  readonly switchover: <Target extends string = string>(options?: {
+    candidate?: SpelledTarget<Target> | undefined;
+  }) => Promise<string>;
   /** Resolves with the nodes that the fault hit, when it has taken effect, or is armed, and its `hold` is over. */
-  readonly inject: <Hold extends string = string>(fault: FaultInput & SpelledFault<Hold>) => Promise<string[]>;
+  readonly inject: <Time extends string = string, Target extends string = string>(
+    fault: SpelledFault<Time, Target>,
+  ) => Promise<string[]>;
   /**
    * Runs `code` again and again. In attempt 1 its first commit succeeds without an answer, in attempt 2 its second, and
    * so on until none is left. `reset` runs before each attempt, undisturbed. Resolves with the commits that were hit.
@@ -121,7 +128,9 @@ export interface TestCluster extends Connections, AsyncDisposable {
   /** Resolves when one node takes writes and all others stream from it. @throws EnvironmentError `WAIT_TIMEOUT` */
   readonly waitForRecovery: () => Promise<void>;
   /** Runs any step of a scenario. @throws ChaosError `STEP_MISSED` if its outcome is not the expected one. */
-  readonly step: <Hold extends string = string>(step: StepInput & SpelledStep<Hold>) => Promise<void>;
+  readonly step: <Time extends string = string, Target extends string = string>(
+    step: SpelledStep<Time, Target>,
+  ) => Promise<void>;
   /**
    * Heals, waits for the recovery, removes the cluster and judges the run. A violated expectation is a verdict.
    * `error` is what your test has thrown, if anything. It fails the run, and leads its page.

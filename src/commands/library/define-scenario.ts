@@ -10,9 +10,11 @@ import type { SpelledScenario } from './spelling.js';
  */
 export function defineScenario<
   const S extends ScenarioInput,
-  Hold extends string = string,
-  Profile extends string = string,
->(scenario: S & SpelledScenario<Hold, Profile>): S {
+  Time extends string = string,
+  Word extends string = string,
+  Target extends string = string,
+  Bound extends string = string,
+>(scenario: S & SpelledScenario<Time, Word, Target, Bound>): S {
   const { error } = scenarioSchema.safeParse(scenario);
   if (!error) return scenario;
   const isPath = typeof scenario.stack === 'string';

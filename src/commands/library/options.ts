@@ -1,6 +1,7 @@
 import type { ReplicationMode } from '../../cluster/topology/replication-modes.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { Packages, Suite } from '../../core/packages.js';
+import type { Settings } from './spelling.js';
 
 type OneOrMore = string | readonly string[] | undefined;
 
@@ -19,7 +20,7 @@ export interface TestClusterOptions {
   /** The other name of `config`, for one path. */
   stack?: string | undefined;
   /** Settings that win over the scenario's and your files: `{ ttl: 25, loop_wait: 5 }`, or `'loop_wait=5'` as in `--set`. */
-  set?: Readonly<Record<string, string | number | boolean | undefined>> | OneOrMore;
+  set?: Settings | OneOrMore;
   /** The longest that writes may be down, for the cluster and for each client: `30s`. It adds to `expect`. */
   rto?: string | 0 | undefined;
   /** How much of the acknowledged writes may be lost: `0`, or a span of them such as `5s`. It adds to `expect`. */

@@ -1,9 +1,8 @@
-import type { ScenarioInput } from '../../scenario/file/schema.js';
 import type { RunScenarioOptions } from './options.js';
 import type { RunOutcome } from './outcome.js';
 import { parseOptions } from './parse-options.js';
 import { runRequest } from './prepare-and-run.js';
-import type { SpelledProfile, SpelledScenario } from './spelling.js';
+import type { SpelledName, SpelledRun, SpelledScenario } from './spelling.js';
 
 /**
  * Runs a scenario on a real stack, from bring-up to report. A run on a test cluster that a busy machine made
@@ -15,9 +14,15 @@ import type { SpelledProfile, SpelledScenario } from './spelling.js';
  * @throws ChaosError with `exitCode` 64: the scenario is wrong, the message lists all problems; 3: the run could not
  *   begin (no Docker engine, images cannot be built), with a `hint`; 130: `signal` was aborted before the run began.
  */
-export async function runScenario<Hold extends string = string, Profile extends string = string>(
-  scenario: string | (ScenarioInput & SpelledScenario<Hold, Profile>),
-  options: RunScenarioOptions & SpelledProfile<Profile> = {},
+export async function runScenario<
+  Time extends string = string,
+  Word extends string = string,
+  Target extends string = string,
+  Bound extends string = string,
+  Name extends string = string,
+>(
+  scenario: SpelledName<Name> | SpelledScenario<Time, Word, Target, Bound>,
+  options: SpelledRun<RunScenarioOptions, Time, Word> = {},
 ): Promise<RunOutcome> {
   return runRequest(scenario, parseOptions(options), options);
 }

@@ -20,7 +20,7 @@ import { isAttached, parseMethodOptions } from './parse-options.js';
 import { prepareAndRun } from './prepare-and-run.js';
 import { readError } from './read-error.js';
 import type { SharedPool } from './shared-pool.js';
-import type { SpelledProfile, SpelledStack } from './spelling.js';
+import type { SpelledCluster } from './spelling.js';
 import { StepQueue } from './step-queue.js';
 import { collectFailures, type ReportErrors } from './test-failures.js';
 
@@ -43,9 +43,11 @@ interface WaitingRun {
  * declare it with `await using`.
  * @throws ChaosError as `runScenario` does, and when the cluster does not come up. Nothing is left running then.
  */
-export async function startCluster<Profile extends string = string>(
-  options: ClusterOptions & SpelledProfile<Profile> & SpelledStack<Profile> = {},
-): Promise<TestCluster> {
+export async function startCluster<
+  Word extends string = string,
+  Time extends string = string,
+  Bound extends string = string,
+>(options: SpelledCluster<ClusterOptions, Time, Word, Bound> = {}): Promise<TestCluster> {
   return (await openCluster(options)).cluster;
 }
 

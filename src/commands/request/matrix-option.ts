@@ -12,7 +12,7 @@ import { parseDuration } from '../../core/units.js';
 export const MATRIX_PROGRAMS = ['patroni', 'postgresql'] as const;
 
 /** What `--matrix` takes beside settings. Each chooses many of them at once, as the option of its name does. */
-const WHOLE_NAMES = ['stack', 'profile', 'replication', 'topology', ...MATRIX_PROGRAMS] as const;
+export const WHOLE_NAMES = ['stack', 'profile', 'replication', 'topology', ...MATRIX_PROGRAMS] as const;
 type WholeName = (typeof WHOLE_NAMES)[number];
 
 /** A value for each of those that a matrix has. */
