@@ -6,7 +6,7 @@ import { EnvironmentError } from './core/errors.js';
 import { judge } from './verdict/judge/judge.js';
 import { leaderKill, scenario } from './verdict/judge/testing/cases.js';
 import type { TestCluster } from './index.js';
-import { clusterFixture, scenarioTest } from './vitest.js';
+import { clusterFixture, scenarioTest, test as ready } from './vitest.js';
 
 // Each run ends with the verdict that is its name. `unwritten` passes, but its reports could not be written.
 function endRun(name: string) {
@@ -17,12 +17,21 @@ function endRun(name: string) {
   return Promise.resolve({ result, events, directory, failure });
 }
 
+const opened: { rto: string | undefined; isShared: boolean }[] = [];
+const stopMeasuring = vi.fn((_isShared: boolean) => Promise.resolve());
+
 vi.mock('./commands/library/prepare-and-run.js', () => ({ runRequest: endRun }));
 vi.mock('./commands/library/start-cluster.js', () => ({
-  openCluster: async ({ title }: { title: string }) => {
+  openCluster: async ({ title, rto }: { title: string; rto?: string }, shared?: object) => {
+    opened.push({ rto, isShared: shared !== undefined });
     const outcome = endRun(title.split(' > ').at(-1) ?? '');
     const cluster = { directory: (await outcome).directory, finish: () => outcome };
-    return { cluster, reportErrors: () => outcome, hasOpenStep: () => false, stopMeasuring: () => outcome };
+    return {
+      cluster,
+      reportErrors: () => outcome,
+      hasOpenStep: () => false,
+      stopMeasuring: () => stopMeasuring(shared !== undefined),
+    };
   },
 }));
 vi.mock('./commands/library/reaper.js', () => ({ startReaper: () => () => undefined }));
@@ -65,3 +74,39 @@ for (const scope of ['test', 'file']) {
     });
   });
 }
+
+describe('the ready-made test', () => {
+  ready.fails('fail', ({ cluster }) => expect(cluster.directory).toContain('scenario-test-'));
+  ready('has a long timeout', ({ task }) => expect(task.timeout).toBe(600_000));
+  ready('keeps its own', { timeout: 7000 }, ({ task }) => expect(task.timeout).toBe(7000));
+  ready('keeps a last argument', ({ task }) => expect(task.timeout).toBe(8000), 8000);
+  ready.for([1])('has it with a table', (_one, { task }) => expect(task.timeout).toBe(600_000));
+  ready.runIf(true).fails('has it in a chain', ({ task }) => expect(task.timeout).not.toBe(600_000));
+  describe('in a suite', { timeout: 9000 }, () => {
+    ready("keeps the suite's", ({ task }) => expect(task.timeout).toBe(9000));
+  });
+
+  describe('with options', () => {
+    ready.override({ cluster: clusterFixture({ rto: '30s' }) });
+    ready('pass', ({ cluster: _cluster }) => expect(opened.at(-1)).toEqual({ rto: '30s', isShared: false }));
+  });
+
+  describe('ends its measurements before a pool is closed', () => {
+    const withPool = ready.extend<{ pool: null }>({
+      pool: async ({ cluster: _cluster }, use) => {
+        stopMeasuring.mockClear();
+        await use(null);
+        expect(stopMeasuring).toHaveBeenCalledWith(false);
+      },
+    });
+    withPool('pass', ({ pool: _pool, task }) => expect(task.timeout).toBe(600_000));
+  });
+});
+
+const sharing = ready.extend({ cluster: [clusterFixture({ rto: '40s' }), { scope: 'file' }] });
+describe('the ready-made test takes a scope', () => {
+  sharing('pass', ({ cluster: _cluster, task }) => {
+    expect(opened).toContainEqual({ rto: '40s', isShared: true });
+    expect(task.timeout).toBe(600_000);
+  });
+});

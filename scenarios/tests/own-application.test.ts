@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readHistory } from '../../src/history/read.js';
 import type { RunResult } from '../../src/verdict/explain/run-result.js';
-import { readmeExamples } from '../../src/commands/library/testing/readme.js';
+import { readmeExamples, readSampleApplication } from '../../src/commands/library/testing/readme.js';
 import { orphans } from './support/engine.js';
 import { installPacked, runIn } from './support/packed.js';
 
@@ -47,9 +47,22 @@ test('disposed', async () => {
   await cluster.inject({ fault: 'kill', target: 'leather' });
 });`;
 
+// The one session is never replaced.
+const STUCK = `
+import { test } from 'patroni-chaos/vitest';
+import { Client } from 'pg';
+test('stuck', async ({ cluster }) => {
+  const { host, port, user, password, database } = cluster;
+  const client = new Client({ host, port, user, password, database }).on('error', () => {});
+  await client.connect();
+  await cluster.measure(() => client.query('SELECT 1'), { wait: '5s' });
+  await cluster.switchover();
+});`;
+
 beforeAll(async () => {
+  writeFileSync(join(project, 'stuck.test.ts'), STUCK);
   await installPacked(project, 'vitest@4.1', 'typescript@5.9', 'pg@8', '@types/pg@8', '@types/node@20');
-  for (const { name, text } of readmeExamples()) writeFileSync(join(project, name), text);
+  for (const { name, text } of [...readmeExamples(), readSampleApplication()]) writeFileSync(join(project, name), text);
   writeFileSync(join(project, 'endings.test.ts'), ENDINGS);
   writeFileSync(join(project, 'shop.sql'), "CREATE TABLE stock AS SELECT 'book' AS item;");
   const strict = ['--strict', '--module', 'nodenext', '--target', 'es2023', '--skipLibCheck', '--outDir', 'built'];
@@ -69,6 +82,18 @@ it("the manual's script switches over in an imported twin", async () => {
   const events = await readHistory(latest('application', 'history.ndjson'));
   expect(events.find(({ kind }) => kind === 'config')).toMatchObject({ patroni: { ttlMs: 23_000 } });
   expect(resultOf('application').verdict).toBe('pass');
+});
+
+it.for([
+  ['first', 0, 'recovered'],
+  ['stuck', 1, 'not-recovered'],
+] as const)('a measured function decides its test: %s', async ([file, expected, state]) => {
+  const { exitCode, all } = await npx('vitest', 'run', `${file}.test.ts`);
+  expect(exitCode, all).toBe(expected);
+  const folder = readdirSync(join(project, 'reports')).find((name) => name.startsWith(file)) ?? '';
+  const [client] = resultOf(folder).clients ?? [];
+  expect(client).toMatchObject({ name: 'app', isFunction: true, state, lost: null });
+  expect(client?.outageMs).toBeGreaterThan(2000);
 });
 
 // A process for each: the start of the next cluster must not be what removes this one.

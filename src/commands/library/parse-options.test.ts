@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { z } from 'zod';
 import { packageRoot } from '../../core/paths.js';
 import { parseRequest } from '../request/request.js';
 import { clusterScenario } from './cluster-scenario.js';
 import type { RunScenarioOptions } from './options.js';
-import { ALL_OPTIONS, parseOptions } from './parse-options.js';
+import { ALL_OPTIONS, parseMethodOptions, parseOptions } from './parse-options.js';
 import { runScenario } from './run-scenario.js';
 
 it('makes the request of the command line', () => {
@@ -44,6 +45,14 @@ it('also refuses an option that is like none of ours, or has no value', async ()
   const options = { jiraTicket: undefined, seed: 1 };
   expect(() => parseOptions(options)).toThrow(/^unknown option jiraTicket/);
   await expect(clusterScenario(options)).rejects.toThrow(/^unknown option jiraTicket/);
+});
+
+it.for([
+  [{ rat: 5 }, 'measure: unknown option rat (the nearest is rate)'],
+  [{ rate: '5' }, 'measure: option rate: '],
+  [5, 'measure: expected its options as an object'],
+] as const)('a method refuses %j', ([options, message]) => {
+  expect(() => parseMethodOptions('measure', { rate: z.number().optional() }, options)).toThrow(message);
 });
 
 const own = { name: 'own', expect: { leader: 'any', writeOutage: 'any' } } as const;

@@ -34,12 +34,14 @@ describe('the examples of the manual', () => {
   it('compile, and would not with a mistake in them', async () => {
     const examples = readmeExamples();
     expect(examples.map(({ name }) => name)).toEqual([
-      'failover.test.ts',
+      'first.test.ts',
       'application.test.ts',
+      'failover.test.ts',
       'twin.ts',
       'failover.ts',
     ]);
-    const text = (examples[2]?.text ?? '').replace("target: 'leader'", 'targets: 1');
+    expect(examples[0]?.text.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
+    const text = (examples[0]?.text ?? '').replace("target: 'leader'", 'targets: 1');
     const mistakes = await mistakesIn([...examples, readSampleApplication(), { name: 'wrong.ts', text }]);
     expect(mistakes.filter((line) => !line.startsWith('wrong.ts('))).toEqual([]);
     expect(mistakes).not.toEqual([]);
