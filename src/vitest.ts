@@ -30,6 +30,8 @@ const TIMEOUT_MS = 600_000;
 /** What a run that was called off may take to heal and to take its stack down. */
 const CLEAN_UP_MS = 120_000;
 
+const clusterFixtures = new WeakSet();
+
 /**
  * Registers a test case that runs a scenario on a real stack. It fails, with the run's summary, on every verdict but
  * `pass` (inconclusive is none), and carries the report as attachment. When the test times out or the run of vitest is
@@ -77,7 +79,9 @@ export function clusterFixture<
   Bound extends string = string,
 >(options: SpelledCluster<FixtureOptions, Time, Word, Bound> = {}): ClusterFixture {
   addHooks(options);
-  return createFixture(options, new SharedCluster(options));
+  const fixture = createFixture(options, new SharedCluster(options));
+  clusterFixtures.add(fixture);
+  return fixture;
 }
 
 /**
@@ -87,6 +91,7 @@ export function clusterFixture<
 export const test: ClusterTest = decorateTest(base.extend<{ cluster: TestCluster }>({ cluster: createFixture({}) }), {
   timeoutMs: TIMEOUT_MS,
   onDeclare: () => addHooks({}),
+  isClusterFixture: (one) => clusterFixtures.has(one as object),
 }) as ClusterTest;
 
 type ClusterFixture = (context: object, use: (cluster: TestCluster) => Promise<void>) => Promise<void>;

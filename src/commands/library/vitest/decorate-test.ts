@@ -5,6 +5,8 @@ export interface Decoration {
   timeoutMs: number;
   /** Called before each test is declared. */
   onDeclare: () => void;
+  /** Whether a fixture starts a cluster by itself. Any other `cluster` may build on ours. */
+  isClusterFixture: (fixture: unknown) => boolean;
 }
 
 type Callable = (...args: unknown[]) => unknown;
@@ -19,9 +21,12 @@ const HOOKS = new Set<PropertyKey>(['beforeAll', 'afterAll', 'beforeEach', 'afte
  * none for a fixture, and fixes that of a test when the test is declared.
  */
 export function decorateTest<Api extends object>(test: Api, decoration: Decoration): Api {
-  // Vitest 4.1 refuses to change the scope of a fixture, so one with a scope begins anew.
-  const extend = (...args: unknown[]): unknown =>
-    Reflect.apply(Reflect.get(test, 'extend') as Callable, setsScope(args) ? vitest.test : test, args);
+  // Another cluster begins anew: vitest 4.1 refuses to change a fixture's scope, and 3.2 would start both clusters.
+  const extend = (...args: unknown[]): unknown => {
+    const [fixture] = [(args[0] as { cluster?: unknown } | undefined)?.cluster].flat();
+    const parent: object = decoration.isClusterFixture(fixture) ? vitest.test : test;
+    return (parent as { extend: Callable }).extend(...args);
+  };
   return decorate(test as Callable, decoration, extend) as Api;
 }
 
@@ -46,11 +51,6 @@ function decorate(test: Callable, decoration: Decoration, extend?: Callable): Ca
       };
     },
   });
-}
-
-/** Whether the arguments of `extend` give `cluster` options, as `[fixture, { scope }]`. */
-function setsScope([fixtures]: unknown[]): boolean {
-  return Array.isArray((fixtures as { cluster?: unknown } | undefined)?.cluster);
 }
 
 /** The timeout of the enclosing `describe`. Vitest tells it since 4.1. */
