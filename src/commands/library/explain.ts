@@ -19,8 +19,12 @@ export async function explain({ result, events, directory, failure }: RunOutcome
 
 /** The same for a test of an application. It continues a sentence. */
 export async function explainBriefly(outcome: RunOutcome): Promise<string> {
-  const { verdict } = outcome.result;
-  const what = verdict === 'fail' ? 'the cluster failed a check' : 'the run has no verdict on the cluster';
+  const { verdict, checks } = outcome.result;
+  const isOfClients = checks.some((check) => check.verdict === 'fail' && check.name === 'clients');
+  const what =
+    verdict === 'fail'
+      ? `${isOfClients ? 'a client' : 'the cluster'} failed a check`
+      : 'the run has no verdict on the cluster';
   return `${what} (${verdict}).\n\n${await explain(outcome)}`;
 }
 

@@ -24,7 +24,7 @@ const SHOWN_LINES = 3;
 
 /** What the columns mean, below the table. */
 const CLIENTS_NOTE =
-  'A client is a service or a driver that was tested beside the harness’s own load. All saw the same faults. “Excess”: the part of the outage in which the harness’s own load could write. ' +
+  'A client is a service, a driver or a function that was tested beside the harness’s own load. All saw the same faults. “Excess”: the part of the outage in which the harness’s own load could write. ' +
   '“In doubt”: writes that ended without telling whether they were committed. “Lost”: acknowledged, and missing at the end.';
 
 /** The clients of a run, the worst first. Nothing for a run without clients. */
@@ -59,7 +59,7 @@ export function clientRows(result: RunResult): Block[][] {
     ...formatOutageCells(client, result),
     count(client.errors),
     duration(client.longestHangMs),
-    count(client.service?.checksData === false ? null : client.inDoubt),
+    count(client.isFunction || client.service?.checksData === false ? null : client.inDoubt),
     ...[client.lost, client.doubled].map((value) => (value ? strong(count(value), 'fail') : count(value))),
   ]);
 }
@@ -81,6 +81,7 @@ export function clientFootnotes({ clients = [] }: Pick<RunResult, 'clients'>): s
     ...(clients.some(({ service }) => service?.checksData === false)
       ? ['“–”: a service’s writes are checked only if its file has the key “stored”']
       : []),
+    ...(clients.some(({ isFunction }) => isFunction) ? ['“–”: the rows of a function are not checked'] : []),
   ];
 }
 
@@ -101,13 +102,15 @@ function quoteLastLines({ name, state, problem, lastLines: lines = [] }: ClientO
   ];
 }
 
-function describeParticulars({ name, driver, route, settings, usualError, service }: ClientOutcome): Span {
+function describeParticulars(client: ClientOutcome): Span {
+  const { name, driver, route, settings, usualError, service, isFunction } = client;
+  const program = isFunction ? 'a function of the test' : (driver ?? 'a driver');
   const set = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
   const chosen: Text = set.length === 0 ? 'its defaults' : { text: set.join(' '), style: 'code' };
   const error: Text = usualError === null ? '' : [' Most frequent error: ', { text: usualError, style: 'code' }];
   if (service)
     return { text: [strong(name), ': ', { text: service.request, style: 'code' }, '.', listIds(service), error] };
-  return { text: [strong(name), `: ${driver ?? 'a driver'} on route ${route}, with `, chosen, '.', error] };
+  return { text: [strong(name), `: ${program} on route ${route}, with `, chosen, '.', error] };
 }
 
 function listIds({ lostIds = [], doubledIds = [] }: ServiceOutcome): string {

@@ -24,6 +24,8 @@ export interface Lag {
   excess: readonly Interval[];
   writes: readonly ClientWrite[];
   connects: readonly ClientConnect[];
+  /** It has no way to report its attempts to connect. */
+  isFunction?: boolean | undefined;
 }
 
 type Span = Pick<ClientWrite, 'startMs' | 't'>;
@@ -176,7 +178,7 @@ function unknown(lag: Lag, analysis: Analysis): ClientCause {
   const seen = [
     hung.length > 0 && `${plural(hung.length, 'request')} hung for up to ${longestOf(hung)}`,
     errors.length > 0 && `${plural(errors.length, 'request')} failed`,
-    lag.connects.length === 0 && 'it reported no attempts to connect',
+    lag.connects.length === 0 && !lag.isFunction && 'it reported no attempts to connect',
     suspectOfLag(lag, analysis) && 'HAProxy froze connections on its route',
   ].filter(Boolean);
   return {

@@ -106,7 +106,7 @@ export function outcomeOf(
   const isBehind =
     state === 'recovered' ? totalOf(excess) > STUCK_MS : state === 'not-recovered' && totalOf(excess) > RECONNECT_MS;
   const connects = facts.clients.connects.filter(({ client }) => client === name);
-  const lag = { route, excess, writes, connects };
+  const lag = { route, excess, writes, connects, isFunction: start.isFunction };
   const ofService = start.service && findServiceCause(lag, watch.statementErrors, recovery.refusals);
   const cause = start.service ? ofService : isBehind && causeOfLag(lag, analysis);
   const suspectedBug = suspectOfLag(lag, analysis);

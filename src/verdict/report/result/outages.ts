@@ -41,7 +41,8 @@ export function tellWriteOutage(result: RunResult): ToldOutage | undefined {
 
 /** The outage of a service or a driver, and in its row what else became of it. */
 export function tellClientOutage(client: ClientOutcome, result: RunResult): ToldOutage {
-  const { name, service, state, outageMs, downtime, errors, acknowledged, lost, doubled } = client;
+  const { name, service, state, outageMs, downtime, errors, acknowledged, lost, doubled, isFunction, usualError } =
+    client;
   const check = findCheck(result.checks, 'clients');
   const limits = check?.limits?.filter((limit) => limit.client === name) ?? [];
   const missed = limits.filter((limit) => limit.verdict !== 'pass');
@@ -50,9 +51,12 @@ export function tellClientOutage(client: ClientOutcome, result: RunResult): Told
   const verdict = hasFailed ? 'fail' : isUnclear ? 'inconclusive' : 'pass';
   const lengthMs = downtime?.ms ?? outageMs;
   const { measured } = tellClient(client, result);
+  const requests = service ? 'requests' : isFunction ? 'calls' : 'writes';
+  // A function has no log that could be quoted.
+  const quote = isFunction && verdict !== 'pass' && usualError ? `, most often with “${usualError}”` : '';
   const remarks = [
     state === 'recovered' && outageMs - lengthMs >= SHORT_PAUSE_MS && `${duration(outageMs)} in all`,
-    `${count(errors)} of ${count(errors + acknowledged)} ${service ? 'requests' : 'writes'} failed`,
+    `${count(errors)} of ${count(errors + acknowledged)} ${requests} failed${quote}`,
     client.longestHangMs >= SHORT_PAUSE_MS && `some hung for up to ${duration(client.longestHangMs)}`,
     lost === null ? 'data not checked' : `${count(lost)} lost`,
     doubled && `${count(doubled)} doubled`,
