@@ -70,7 +70,7 @@ export function compareVerdicts(a: Measurement, b: Measurement): number {
 
 function listOutages(result: RunResult, { tells }: Headline): Measurement[] {
   // The table above the result has all drivers.
-  const shown = (result.clients ?? []).filter((one) => one.service ?? one === tells);
+  const shown = (result.clients ?? []).filter((one) => one.service ?? one.isFunction ?? one === tells);
   const ofClients = shown.map((client) => tellClientOutage(client, result)[client === tells ? 'rest' : 'row']);
   const writes = tellWriteOutage(result);
   if (!writes) return ofClients;
