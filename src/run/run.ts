@@ -52,6 +52,7 @@ import { createAimer } from './steps/aim.js';
 import { VerdictFollower } from './steps/follow-verdict.js';
 import { maskScenario } from '../scenario/file/mask.js';
 import { awaitLateOutage } from './load/late-outage.js';
+import { showNodesIn } from '../core/node-names.js';
 
 /** A route without an acknowledged write for this long is down, even under the slowest load. */
 const SILENT_MS = 3000;
@@ -91,7 +92,7 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const known = { startedAt: startedAt.toISOString(), seed: options.seed };
   const result = { ...judge(maskScenario(options.scenario), recorder.events, packageVersion()), ...known };
   const failure = weighNoCluster(ended, result.verdict);
-  if (failure) failure.message = recorder.mask.maskMessage(failure.message);
+  if (failure) failure.message = showNodesIn(recorder.mask.maskMessage(failure.message), result.nodeNames);
   // A full disk must not hide the verdict.
   const unwritten = await writeReports(directory, result, recorder.events, options.reproduce).then(
     () => null,

@@ -1,13 +1,14 @@
 import type { Configuration } from '../../verdict/hazards/promises.js';
+import { showNodesIn } from '../../core/node-names.js';
 
 /** A run speaks of the twin. What the audit quotes of it gets the names of the user's cluster, once. */
 
 export function withUsersNames(text: string, { nodes }: Pick<Configuration, 'nodes'>): string {
-  // A stack file or a compose project has the very names of the run.
+  // A compose project, or a stack file without `nodeNames`, has the very names of the run.
   if (nodes.every(({ name, label }) => name === label)) return text;
-  return text.replaceAll(
-    /(?<!logs\/)\bpatroni\d\b|(?<![\w.])(?:etcd|consul|zookeeper|dcs)(\d)\b/g,
-    (own, member?: string) => nodes.find(({ name }) => name === own)?.label ?? (member ? `DCS member ${member}` : own),
+  return showNodesIn(
+    text.replaceAll(/(?<![\w.])(?:etcd|consul|zookeeper|dcs)(\d)\b/g, 'DCS member $1'),
+    Object.fromEntries(nodes.map(({ name, label }) => [name, label])),
   );
 }
 

@@ -54,7 +54,13 @@ export async function makeReporter(
   log(`${scenario}: ${title}, ${all}${done > 0 ? `, ${done} of them made before` : ''}`);
   return {
     openView: ({ cell, plan }) =>
-      openScreen(noPlan([scenario, cell.name, `round ${plan.round}/${runs}`].filter(Boolean).join(' ')), false),
+      openScreen(
+        {
+          ...noPlan([scenario, cell.name, `round ${plan.round}/${runs}`].filter(Boolean).join(' ')),
+          nodeNames: cells[cell.index]?.scenario.stack.nodeNames,
+        },
+        false,
+      ),
     roundEnds: (cell, round) => log(progress.add(describeRound(cell, round), round)),
     repeatsBegin: (repeats) => {
       for (const [reason, some] of grouped(repeats, explainRepeat)) {

@@ -9,6 +9,7 @@ import { Progress } from '../progress.js';
 import { openScreen, printMessage, terminalWidth, useColor } from './screen.js';
 import type { SpreadOptions } from '../../commands/request/parts.js';
 import { summarizeConfig } from './config-summary.js';
+import { renameNodes } from '../../verdict/report/node-names.js';
 
 const MOST_FOREGONE = 2;
 
@@ -42,7 +43,7 @@ export function progressOf(jobs: readonly Job[], options: SpreadOptions, verbose
       if (events && jobs.length === 1) return;
       const verdict = `${result.verdict}${repeatedAfter === undefined ? '' : ' (repeated)'}`;
       const outcome = `${verdict}, ${summarizeWrites(result)}, in ${shownPath(directory)}`;
-      log(progress.add({ name: result.scenario, outcome, cause: result.cause }, result));
+      log(progress.add({ name: result.scenario, outcome, cause: renameNodes(result).cause }, result));
     },
   };
 }

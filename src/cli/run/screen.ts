@@ -29,7 +29,7 @@ export function printMessage(text: string): void {
  */
 export function openScreen(plan: LivePlan, printEvents = true, verbose = false): RunView {
   const reporter = printEvents
-    ? plainReporter({ verbose, width: measureStderr() })
+    ? plainReporter({ verbose, width: measureStderr(), nodeNames: plan.nodeNames })
     : (event: HistoryEvent) => (event.kind === 'data-progress' ? `data: ${event.text}` : null);
   const { stderr } = process;
   let state = initialLiveState(plan);

@@ -17,6 +17,7 @@ import { findClientEnd, findRouteEnd, findReadEnd } from '../../verdict/explain/
 import { isExplainedByMachine } from '../../verdict/checks/turning-doubts.js';
 import { describeSuspensions } from '../../verdict/measure/harness/suspensions.js';
 import { findEndlessWait, findLoadWorstCase } from '../../verdict/explain/load-outages.js';
+import { showNodesIn } from '../../core/node-names.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
@@ -126,7 +127,7 @@ export function roundOf(
     startedAt: result.startedAt,
     durationMs: result.durationMs,
     verdict: result.verdict,
-    cause: result.cause,
+    cause: result.cause && showNodesIn(result.cause, result.nodeNames),
     ...keepEarlyEnd(result, failure),
     ...keepAdvice(result),
     ...assessRun(result, failure),

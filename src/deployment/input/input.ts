@@ -25,6 +25,7 @@ import { readTarget, readWal } from '../sources/hosts/read-target.js';
 import type { PlaceOptions, SourceOptions, StackOptions } from './options.js';
 import { checkedStack } from './edit-stack.js';
 import { mergeVersions } from '../../cluster/topology/origins.js';
+import { showNode } from '../../core/node-names.js';
 
 export type Stack = Scenario['stack'];
 
@@ -151,8 +152,8 @@ function withoutMode({ replication, ...stack }: Stack): Stack {
 }
 
 /** The user's name for a node of the twin. */
-export function labelOf({ imported }: Input, node: string): string {
-  if (!imported) return node;
+export function labelOf({ imported, stack }: Input, node: string): string {
+  if (!imported) return showNode(node, stack.nodeNames);
   return imported.members.find((one) => one.node === node)?.name ?? node.replace('patroni', 'node ');
 }
 

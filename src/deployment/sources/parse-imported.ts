@@ -6,7 +6,7 @@ import { UsageError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { parseStack } from '../../scenario/file/stack-file.js';
 import type { ImportedStack, Sources } from './import-stack.js';
-import { renderStack } from './write-stack.js';
+import { nameNodes, renderStack } from './write-stack.js';
 
 /**
  * Checks an imported stack as a stack file is checked. The user has not seen that text, so problems name their files.
@@ -15,7 +15,9 @@ import { renderStack } from './write-stack.js';
 export async function parseImported(imported: ImportedStack, sources: Sources): Promise<Scenario['stack']> {
   const text = renderStack(imported, 'import');
   try {
-    return await parseStack(text, '');
+    // The text leaves out the names that are addresses.
+    const nodeNames = nameNodes(imported);
+    return { ...(await parseStack(text, '')), ...(nodeNames && { nodeNames }) };
   } catch (error) {
     if (!(error instanceof UsageError) || error.code !== 'STACK_INVALID') throw error;
     const problems = [...error.message.matchAll(/^:(\d+):\d+: (.*)/gm)].map(([, line, whole = '']) => {

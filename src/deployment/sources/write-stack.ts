@@ -1,5 +1,11 @@
 import { Document, isCollection, isSeq, visit } from 'yaml';
 import type { ImportedStack } from './import-stack.js';
+import { assignNodeNames, type NodeNames } from '../../core/node-names.js';
+
+/** The user's name for each node of the twin. */
+export function nameNodes({ stack, members }: Pick<ImportedStack, 'stack' | 'members'>): NodeNames {
+  return assignNodeNames(members, stack.nodes ?? 3);
+}
 
 /** The text of a stack file. It has the keys that `stack:` of a scenario has. */
 export function renderStack({ stack, members, legend }: ImportedStack, command: string): string {
@@ -15,10 +21,10 @@ export function renderStack({ stack, members, legend }: ImportedStack, command: 
     'Run a scenario on it: patroni-chaos run leader-kill --config THIS-FILE',
     'Its keys are those of `stack:` in a scenario. Change what you like.',
     'It copies your settings, so it can hold secrets, although passwords and commands are left out.',
-    ...members.map(({ name, node }) => `${name} is ${node}`),
   ];
   const comment = lines.map((line) => `# ${masked(line).replaceAll(/\s+/g, ' ')}\n`).join('');
   const document = new Document({
+    nodeNames: nameNodes({ stack, members: members.filter(({ name }) => masked(name) === name) }),
     ...stack,
     changes: stack.changes?.map((one) => JSON.parse(masked(JSON.stringify(one))) as unknown),
   });

@@ -42,19 +42,11 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
     doubts: listFileDoubts(question),
     settingLines: listSettingLines(question),
     timers: describeTimers(question),
-    nodeNames: listNodeNames(question),
     untested: [...(await listUnsaved(scenario, read.stack)), ...listUntested(question), ...listProxyRemarks(question)],
     accepted: listAccepted(question),
   };
   // On a real cluster, each move would be one more switchover.
   if (scenario.isWorstCase && !input.stack.project) arrangeWorstCase(question);
-}
-
-/** Undefined where the run's names are the user's. */
-function listNodeNames({ standard: { configuration } }: Question): Record<string, string> | undefined {
-  const { nodes } = configuration;
-  if (nodes.every(({ name, label }) => name === label)) return undefined;
-  return Object.fromEntries(nodes.map(({ name, label }) => [name, label]));
 }
 
 function arrangeWorstCase(question: Question): void {

@@ -114,7 +114,6 @@ export const filesSaySchema = z
       })
       .optional()
       .describe("Where Patroni's timers are set, what puts them in force, and the election that they must outlast."),
-    nodeNames: z.record(z.string(), z.string()).optional().describe("The user's name for each node: patroni1: db1."),
     untested: z.array(remarkSchema).optional().describe('Weaknesses in this failure that a run need not meet.'),
     accepted: z.array(acceptanceSchema).optional().describe("The user's acceptances that concern this failure."),
   })

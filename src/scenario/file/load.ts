@@ -31,6 +31,7 @@ import { isVersionPath, mergeVersions, resolveBinaries } from '../../cluster/top
 import { settingLabel } from '../../cluster/components/settings.js';
 import { withoutReplication } from '../../cluster/topology/replication.js';
 import { maskScenario } from './mask.js';
+import { resolveNodeNames, showNodesInIssues } from './node-names.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -145,6 +146,12 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
       checksVersions || (chosen.suite ?? chosen.versions) === undefined,
     );
   if (hasRun) return { scenario, file, source: text };
+  const unknownNodes = await resolveNodeNames(scenario, {
+    isTyped: !builtIn && !scenario.hasResolvedNames && !scenario.isDrill,
+    hasOwnFirstLeader: writtenStack.firstLeader !== undefined,
+  });
+  if (unknownNodes.length > 0) throw refusal(file, locateIssues(unknownNodes, source), INVALID);
+  if (scenario.stack.nodeNames) scenario.hasResolvedNames = true;
   const problems = await (userStack?.project
     ? findWrongNodes(scenario, writtenStack, source)
     : problemsOnStack(scenario, source, checksVersions, awaitsCluster));
@@ -297,6 +304,10 @@ export async function problemsOnStack(
     const message = addOn.problem?.(context.topology, value);
     if (message) issues.push({ path: ['stack', key], message });
   }
+  return locateIssues(showNodesInIssues(issues, scenario.stack.nodeNames), source);
+}
+
+function locateIssues(issues: readonly Issue[], source: Places): Problem[] {
   return issues.map(({ path, atKey, message }) => {
     const written = asWritten(path, source);
     return { ...(atKey ? source.atKey(written) : source.at(written)), message };

@@ -83,6 +83,12 @@ const plainSchema = z.strictObject({
         .optional()
         .meta({ readOnly: true })
         .describe('The lines of those files that a report can name.'),
+      nodeNames: z
+        .record(z.string().regex(/^[a-z]+\d$/), z.string().min(1))
+        .optional()
+        .describe(
+          'Your name for each node, for results and targets: patroni1: db1. The other keys of a stack use ours.',
+        ),
       routes: z
         .array(z.string(), { error: 'expected a list of routes: [haproxy, libpq]' })
         .min(1, 'expected at least one route')
@@ -170,6 +176,13 @@ const plainSchema = z.strictObject({
     .optional()
     .meta({ readOnly: true })
     .describe("It is an application's test, which gave these keys of `expect`: written by the library."),
+  hasResolvedNames: z
+    .literal(true)
+    .optional()
+    .meta({ readOnly: true })
+    .describe(
+      'Its steps name the nodes as the test cluster does, and not by `stack.nodeNames`: written by the harness.',
+    ),
   ...builtInShape,
   filesSay: filesSaySchema,
 });

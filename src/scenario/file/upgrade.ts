@@ -9,7 +9,7 @@ import { upgradeDrill } from './upgrade-drill.js';
 
 /** Gives a stored scenario today's spellings, and leaves one of today as it is. */
 export function upgradeScenario(stored: unknown): unknown {
-  return updateKeys(upgradeDrill(stored), {
+  return updateKeys(upgradeNodeNames(upgradeDrill(stored)), {
     stack: upgradeStack,
     steps: upgradeSteps,
     change: (change) => updateKeys(change, { before: upgradeStack, after: upgradeStack }),
@@ -35,6 +35,14 @@ export function upgradeStack(stored: unknown): unknown {
     changes: (changes) => updateItems(changes, upgradeChange),
     programs: (programs) => updateItems(programs, (program) => upgradePooler(program, stored)),
   });
+}
+
+/** Up to 0.15, the user's names of the nodes stood with what the files say, and no step could use them. */
+function upgradeNodeNames(stored: unknown): unknown {
+  if (!isMapping(stored) || !isMapping(stored['filesSay']) || !isMapping(stored['stack'])) return stored;
+  const { nodeNames, ...filesSay } = stored['filesSay'];
+  if (nodeNames === undefined) return stored;
+  return { ...stored, stack: { ...stored['stack'], nodeNames }, filesSay, hasResolvedNames: true };
 }
 
 /** The keys of a step that name nodes. */

@@ -57,6 +57,7 @@ import { intervalOf } from '../measure/timings.js';
 import { Crashes } from './crashes.js';
 import { wasSuspended } from '../explain/heading/trouble.js';
 import { describeSuspensions } from '../measure/harness/suspensions.js';
+import { showNodesIn } from '../../core/node-names.js';
 
 /** What run.json has in place of a required field whose part has crashed. No report shows it. */
 const CRASHED = {
@@ -157,7 +158,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(untestedVersions && { untestedVersions }),
     ...(restart && { restart }),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
-    ...(scenario.filesSay?.nodeNames && { nodeNames: scenario.filesSay.nodeNames }),
+    ...(scenario.stack.nodeNames && { nodeNames: scenario.stack.nodeNames }),
     ...(scenario.userOptions && { userOptions: scenario.userOptions }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.project &&
@@ -195,9 +196,11 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
 
 /** What the heading has pushed aside opens the details: why a run was aborted, or the outage beside a test's result. */
 function headResult(result: RunResult): Pick<RunResult, 'headline' | 'details'> {
-  const headline = writeHeadline(result).text;
+  const { text } = writeHeadline(result);
+  // A test's own message has the user's names already.
+  const headline = describeTest(result) ?? showNodesIn(text, result.nodeNames);
   const aside = result.headline || (describeTest(result) !== null && tellWrites(result)?.sentence);
-  if (!aside || headline.includes(aside)) return { headline };
+  if (!aside || text.includes(aside)) return { headline };
   return { headline, details: [aside, result.details].filter(Boolean).join(' ') };
 }
 

@@ -8,6 +8,7 @@ import { soft, strong, type Block, type Row, type Section } from './document/mod
 import { wrap } from './terminal/text.js';
 import type { Interval } from '../../core/interval.js';
 import { plural } from '../../core/units.js';
+import { locateLog } from './node-names.js';
 
 const PLACES = { leader: 'leader', standby: 'standby', absent: 'not named', unknown: 'no standby' };
 const LACKS_INFO = {
@@ -56,7 +57,7 @@ export function decisionsExcerpt(result: RunResult, room?: number): Block {
   return [
     { only: ['html', 'markdown'], blocks: page },
     { only: ['terminal'], blocks: listExcerptLines(result, room) },
-    describeGaps(decisions),
+    describeGaps(decisions, result),
   ];
 }
 
@@ -119,10 +120,11 @@ function describeNoNews(decisions: Decisions): string[] {
 }
 
 /** What each node logged from the first step on. */
-export function decisionsSection({ decisions }: RunResult, beside: readonly string[]): Section {
+export function decisionsSection(result: RunResult, beside: readonly string[]): Section {
+  const { decisions } = result;
   const { nodes = [] } = decisions ?? {};
   const ofNodes = nodes.map((one): Section => {
-    const file = `logs/${one.node}.log`;
+    const file = locateLog(result, one.node);
     const rows = one.quotes.map((quote): Row => {
       const line = { text: `line ${quote.line}`, href: beside.includes(file) ? file : undefined };
       return [formatSpan(quote), { text: [formatQuote(quote), ' ', soft([`(${formatCount(quote)}`, line, ')'])] }];
@@ -134,16 +136,17 @@ export function decisionsSection({ decisions }: RunResult, beside: readonly stri
     ];
     return { title: one.node, blocks, foldedIn: ['html'] };
   });
-  const blocks = [decisions && describeGaps(decisions), ofNodes];
+  const blocks = [decisions && describeGaps(decisions, result), ofNodes];
   return { id: 'decisions', title: 'What each node decided', blocks, foldedIn: ['markdown'] };
 }
 
-function describeGaps({ nodes, overflows = [] }: Decisions): Block {
+function describeGaps({ nodes, overflows = [] }: Decisions, result: RunResult): Block {
   const lacks = [...grouped(nodes, ({ lacksInfo }) => lacksInfo)].map(
     ([why, same]) => why && LACKS_INFO[why].replace('NODES', () => formatList(same.map(({ node }) => node))),
   );
   const full = overflows.map(
-    ({ node, fromMs }) => `From ${seconds(fromMs)} s on, only logs/${node}.log has the new kinds of line of ${node}.`,
+    ({ node, fromMs }) =>
+      `From ${seconds(fromMs)} s on, only ${locateLog(result, node)} has the new kinds of line of ${node}.`,
   );
   return [lacks, full];
 }

@@ -8,6 +8,7 @@ import type { ResultContext } from './result/context.js';
 import { formatResult } from './result/result.js';
 import { formatTestError } from './test-errors.js';
 import type { Check } from '../checks/result.js';
+import { renameNodes } from './node-names.js';
 
 /**
  * JUnit as GitHub and GitLab read it: a suite per scenario, a case per check. Inconclusive is `skipped` with its
@@ -15,7 +16,7 @@ import type { Check } from '../checks/result.js';
  * that decides is the run's result. `contexts` are in the order of `results`.
  */
 export function renderJUnit(results: readonly RunResult[], contexts: readonly ResultContext[] = []): string {
-  const suites = results.map((result, index) => {
+  const suites = results.map(renameNodes).map((result, index) => {
     const drawn = formatResult(result, contexts[index] ?? {}, { width: 80, color: false }).trimEnd();
     return { result, drawn, cases: casesOf(result, drawn) };
   });

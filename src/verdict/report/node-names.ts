@@ -1,11 +1,8 @@
+import { showNodesInData, type NodeNames } from '../../core/node-names.js';
+import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../explain/run-result.js';
 
-/** A run knows its nodes as patroni1, patroni2 and so on. Its result is shown with the user's names for them. */
-
-/** The name of a node, unless it is part of a path or of a longer name. */
-const NODE = /(?<![\w/.-])patroni\d(?![\w/]|[.-]\w)/g;
-
-/** These come from the user's files and options, and so have the user's names already, which may be like ours. */
+/** These come from the user's files, options and tests, or have the user's names already. */
 const OF_USER: ReadonlySet<string> = new Set<keyof RunResult | 'mistake'>([
   'mistake',
   'questions',
@@ -16,29 +13,38 @@ const OF_USER: ReadonlySet<string> = new Set<keyof RunResult | 'mistake'>([
   'changes',
   'userOptions',
   'stackFile',
-  'nodeNames',
+  'title',
+  'headline',
+  'testErrors',
 ]);
 
-/** Returns a copy of a result to show, in which every node has the user's name. */
-export function renameNodes(result: RunResult): RunResult {
-  const { nodeNames } = result;
-  if (!nodeNames) return result;
-  const renameText = (text: string): string => text.replaceAll(NODE, (own) => nodeNames[own] ?? own);
-  const rename = (value: unknown): unknown => {
-    if (typeof value === 'string') return renameText(value);
-    if (Array.isArray(value)) return value.map(rename);
-    if (typeof value !== 'object' || value === null) return value;
-    // The fix of a mistake was written for the user's files too.
-    const isKept = (key: string): boolean => OF_USER.has(key) || (key === 'fixes' && 'mistake' in value);
-    return Object.fromEntries(
-      Object.entries(value).map(([key, one]) => [renameText(key), isKept(key) ? one : rename(one)]),
-    );
-  };
-  return rename(result) as RunResult;
+/** Returns a copy of a result to show, in which every node has the user's name. Such a copy stays as it is. */
+export function renameNodes(judged: RunResult): RunResult {
+  const { nodeNames, ...result } = judged;
+  if (!nodeNames) return judged;
+  // The fix of a mistake was written for the user's files too.
+  const isKept = (key: string, parent: object): boolean => OF_USER.has(key) || (key === 'fixes' && 'mistake' in parent);
+  return { ...showNodesInData(result, nodeNames, isKept), shownNames: nodeNames };
 }
 
-/** Tells which node is which, for the parts of a report and the files of a run that keep its own names. */
-export function describeNodeNames({ nodeNames }: RunResult): string | undefined {
-  const pairs = Object.entries(nodeNames ?? {}).map(([own, name]) => `${name} is ${own}`);
-  return pairs.length > 0 ? `In the details and the logs, ${pairs.join(', ')}.` : undefined;
+/** Returns the events that go with such a copy. */
+export function renameNodesInEvents(events: readonly HistoryEvent[], names: NodeNames): readonly HistoryEvent[] {
+  if (!names) return events;
+  return events.map((event) => {
+    // These are nearly all events of a history.
+    if (event.kind === 'write' || event.kind === 'read')
+      return event.node === undefined ? event : { ...event, node: names[event.node] ?? event.node };
+    return event.kind === 'test-failed' ? event : showNodesInData(event, names);
+  });
+}
+
+/** The path of a node's log in the run directory, by the name that a shown result has for the node. */
+export function locateLog({ shownNames = {} }: Pick<RunResult, 'shownNames'>, node: string): string {
+  return `logs/${Object.keys(shownNames).find((own) => shownNames[own] === node) ?? node}.log`;
+}
+
+/** Tells which node is which, for the files of a run that keep its own names. */
+export function describeNodeNames({ shownNames = {} }: RunResult): string | undefined {
+  const pairs = Object.entries(shownNames).map(([own, name]) => `${name} is ${own}`);
+  return pairs.length > 0 ? `In the log files and the history, ${pairs.join(', ')}.` : undefined;
 }

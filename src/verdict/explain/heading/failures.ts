@@ -16,20 +16,20 @@ const HEADINGS: { readonly [Name in CheckName]?: (result: RunResult) => string |
   'lost-writes': (result) => hasLoss(result) && LOSS,
   misroutes: ({ misroutes }) => misroutes.writeSessionsOnReplica > 0 && 'Writes were sent to a replica.',
   'read-outage': ({ timings }) => timings.readOutageMs !== 0 && 'Reads were down for too long.',
-  rejoin: ({ rejoin: { node, ms }, nodeNames }) =>
-    node !== null && `${nodeNames?.[node] ?? node} did not come back${ms === null ? '' : ' as expected'}.`,
+  rejoin: ({ rejoin: { node, ms } }) =>
+    node !== null && `${node} did not come back${ms === null ? '' : ' as expected'}.`,
   'routed-split-brain': describeSplitBrain,
   'stale-writes': describeSplitBrain,
   timeline: describeMissedCourse,
 };
 
-function describeMissedCourse({ leader, failovers, nodeNames }: RunResult): string {
+function describeMissedCourse({ leader, failovers }: RunResult): string {
   const { before, after, timelineBefore, timelineAfter } = leader;
   if (after === null) return 'No node took over.';
   if (after === before && failovers.every(({ leaderAfter }) => leaderAfter === before))
     return timelineAfter === timelineBefore
       ? 'No failover happened.'
-      : `No other node took over, but ${nodeNames?.[after] ?? after} was promoted again.`;
+      : `No other node took over, but ${after} was promoted again.`;
   return 'The leader changed, and not as the scenario expects.';
 }
 

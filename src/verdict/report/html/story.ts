@@ -6,6 +6,7 @@ import { shownFailovers } from '../shape/failovers.js';
 import { milestonesSeen } from '../shape/milestones-and-phases.js';
 import { MILESTONE_LABELS, moment, formatCount } from '../format.js';
 import { markup, NOTHING, type Markup } from './escape.js';
+import { locateLog } from '../node-names.js';
 
 /** Maximum number of lines around the milestones; the rest is in history.ndjson. */
 const MOST_LINES = 160;
@@ -35,7 +36,7 @@ export function story(result: RunResult, events: readonly HistoryEvent[], beside
   );
   const firstMs = Math.min(...milestones.map(({ atMs }) => atMs)) - AROUND_MS;
   const lastMs = Math.max(...milestones.map(({ atMs }) => atMs)) + AROUND_MS;
-  const lines = shown.map((event) => lineOf(event, proofs.has(event.id), beside));
+  const lines = shown.map((event) => lineOf(event, proofs.has(event.id), result, beside));
   const marks = milestones.map(({ name, atMs, source }): Line => ({
     atMs,
     source,
@@ -91,8 +92,8 @@ ${lines.map(
 )}</tbody></table>`;
 }
 
-function lineOf(event: HistoryEvent, isProof: boolean, beside: readonly string[]): Line {
-  const log = event.kind === 'log' || event.kind === 'log-error' ? `logs/${event.node}.log` : '';
+function lineOf(event: HistoryEvent, isProof: boolean, result: RunResult, beside: readonly string[]): Line {
+  const log = event.kind === 'log' || event.kind === 'log-error' ? locateLog(result, event.node) : '';
   const source = beside.includes(log) ? markup`<a href="${log}">${event.src}</a>` : event.src;
   const text = isProof
     ? markup`${describeEvent(event)} <a href="#e${event.id}">#${event.id}</a>`

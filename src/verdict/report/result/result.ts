@@ -25,7 +25,8 @@ export interface DrawnResult {
 
 /** `isMeasured`: the run got far enough for its figures to mean something. */
 export function drawResult(judged: RunResult, context: ResultContext, isMeasured = !hasOnlyCause(judged)): DrawnResult {
-  const relevant = renameNodes(isAboutApplication(judged) ? omitNotes(judged) : judged);
+  const named = renameNodes(judged);
+  const relevant = isAboutApplication(named) ? omitNotes(named) : named;
   const result = isMeasured ? relevant : omitUnproven(relevant);
   const { questions = [] } = result;
   const fixes = listAllFixes(result);
@@ -52,7 +53,7 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
     ['Report', report !== undefined && copyable(report)],
   ];
   return {
-    headline: writeHeadline(judged, isMeasured).text,
+    headline: writeHeadline(named, isMeasured).text,
     groups: [
       {
         measurements: measurements.filter(

@@ -3,6 +3,7 @@ import type { RunResult } from '../../explain/run-result.js';
 import { listSeries, type FoundCampaign, type Series } from '../trend/series.js';
 import type { Verdict } from '../../checks/result.js';
 import { foldVerdicts, WORST_FIRST } from '../../checks/fold.js';
+import { renameNodes } from '../node-names.js';
 
 /** What a folder of runs contains. */
 export type Found = FoundRun | UnreadableRun | FoundCampaign;
@@ -118,7 +119,13 @@ function countedRows(runs: readonly FoundRun[]): Row[] {
 function rowOf(run: FoundRun, earlier: FoundRun[]): Row {
   const { tags, verdict } = run.result;
   const isPlanted = tags.includes('planted');
-  return { ...run, earlier, isPlanted, isAsExpected: verdict === (isPlanted ? 'fail' : 'pass') };
+  return {
+    ...run,
+    result: renameNodes(run.result),
+    earlier,
+    isPlanted,
+    isAsExpected: verdict === (isPlanted ? 'fail' : 'pass'),
+  };
 }
 
 function groupsOf(rows: readonly Row[]): Group[] {
