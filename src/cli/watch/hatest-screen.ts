@@ -7,6 +7,8 @@ import { pinBelowLines, terminalWidth, useColor } from '../run/screen.js';
 /** Width of the time before the columns of a row: `12:03:27.412  `. */
 const TIME_WIDTH = 14;
 const MIN_COLUMN_WIDTH = 12;
+/** Keeps a head of the columns on a screen of 24 lines. */
+const HEAD_EVERY_LINES = 18;
 
 export interface HatestScreen {
   line(line: Line): void;
@@ -28,12 +30,19 @@ export function openHatestScreen(stream: NodeJS.WriteStream, { names, status }: 
   const paint = { good: colors.green, bad: colors.red, note: colors.yellow, plain: String };
   const { line: print, close } = pinBelowLines(stream, () => {
     const width = terminalWidth(stream);
-    const head = names.length > 1 ? [' '.repeat(TIME_WIDTH) + columnsOf(names, width).join('')] : [];
-    const live = [...head, ...status()].map((line) => colors.bold(clip(line, width - 1)));
+    const live = status().map((line) => colors.bold(clip(line, width - 1)));
     return [...live, colors.dim('Ctrl-C: stop and print the summary')].join('\n');
   });
   if (!stream.isTTY) return { line: ({ text }) => print(text), row: null, close };
+  let linesBelowHead = Infinity;
   const row = ({ time, cells }: Row) => {
+    if (linesBelowHead === Infinity)
+      print(colors.dim('Each column has the node that answered, its answers × their median time.'));
+    if (linesBelowHead >= HEAD_EVERY_LINES) {
+      print(colors.bold('time'.padEnd(TIME_WIDTH) + columnsOf(names, terminalWidth(stream)).join('')));
+      linesBelowHead = 0;
+    }
+    linesBelowHead += 1;
     const texts = columnsOf(
       cells.map(({ text }) => text),
       terminalWidth(stream),
@@ -41,7 +50,11 @@ export function openHatestScreen(stream: NodeJS.WriteStream, { names, status }: 
     print(time.padEnd(TIME_WIDTH) + cells.map(({ mood }, index) => paint[mood](texts[index] ?? '')).join(''));
   };
   return {
-    line: ({ mood, text }) => print(hanging(text, terminalWidth(stream)).map(paint[mood]).join('\n')),
+    line: ({ mood, text }) => {
+      const lines = hanging(text, terminalWidth(stream));
+      linesBelowHead += lines.length;
+      print(lines.map(paint[mood]).join('\n'));
+    },
     row: names.length > 1 ? row : null,
     close,
   };

@@ -9,6 +9,7 @@ import {
   describeFreshness,
   describeNode,
   hintOn,
+  nameNode,
   timeOfDay,
 } from './describe-answer.js';
 
@@ -130,7 +131,7 @@ export class Progress {
       return { mood: 'bad', text: `${state} ${formatDuration(nowMs - this.current.fromMs)}  ${code}` };
     }
     const nodes = this.answered.map(({ answer, latencies }) => {
-      const name = answer.node ?? answer.address ?? 'local socket';
+      const name = nameNode(answer);
       return `${name} ${latencies.length} × ${formatDuration(median(latencies))}`;
     });
     const text = `${nodes.join(', ')}${failures === 0 ? '' : `, ${failures} failed`}`;

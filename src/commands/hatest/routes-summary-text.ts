@@ -1,49 +1,70 @@
-import Table from 'cli-table3';
 import { formatDuration } from '../../core/units.js';
-import { timeOfDay } from './describe-answer.js';
+import { alignedLines, clip, columns } from '../../verdict/report/terminal/text.js';
+import { describeError, toTheSecond } from './describe-answer.js';
+import { describeOmitted, fitScreen, pickLongest, WIDTH } from './one-screen.js';
 import type { EventRoute, OutageEvent } from './pairing.js';
 import type { RoutesSummary, RouteSummary } from './routes-summary.js';
-import { summaryText } from './summary-text.js';
+import { describeLateness, describeTable, formatNode, freshnessLines, listHarms } from './summary-text.js';
 
-/** Formats the summary of several routes: each by itself, then all side by side. */
+/** Formats the summary of several routes side by side, for one screen. */
 export function routesSummaryText({ routes, events, verdict, cause, durationMs }: RoutesSummary): string {
-  const lines = [
-    ...routes.flatMap((route) => [`── ${route.route} ──`, summaryText(route)]),
-    `── ${routes.length} routes side by side: ${formatDuration(durationMs)} ──`,
-    comparison(routes),
-    ...(events.length === 0 ? ['No outage on any route.'] : ['Outages at the same time, shortest first:']),
-    ...events.flatMap(oneEvent),
+  const ofEach = (list: (route: RouteSummary) => string[]): string[] =>
+    routes.flatMap((route) => list(route).map((line) => `${route.route}: ${line}`));
+  const ofAll = (list: (route: RouteSummary) => string[]): string[] => [...new Set(routes.flatMap(list))];
+  const errors = ofEach(({ errors: all }) => all.slice(0, 1).map(describeError)).map((line) =>
+    clip(`  ${line}`, WIDTH),
+  );
+  const notes = [...ofEach(listHarms), ...ofEach(freshnessLines), ...ofAll(describeTable), ...ofAll(describeLateness)];
+  const measure = (event: OutageEvent): number => Math.max(...event.routes.map(({ outageMs }) => outageMs));
+  // The errors have stood on the screen already, so they get only the room that the outages leave.
+  const draw = (shown: number): string[] => [
+    `${routes.length} routes side by side, for ${formatDuration(durationMs)}:`,
+    ...compareRoutes(routes),
     '',
+    events.length === 0 ? 'No outage on any route.' : 'Outages, each with its quickest route first:',
+    ...pickLongest(events, shown, measure).flatMap((event) => oneEvent(event, routes)),
+    ...describeOmitted(events.length - shown),
+    ...(shown > events.length && errors.length > 0 ? ['The commonest error:', ...errors] : []),
+    '',
+    ...notes,
     `${verdict.toUpperCase()}${verdict === 'pass' ? ' on every route' : `: ${cause ?? ''}`}`,
   ];
-  return `${lines.join('\n')}\n`;
+  return fitScreen(events.length + 1, draw);
 }
 
-function comparison(routes: readonly RouteSummary[]): string {
+/** In the order in which they make room for long names of routes. */
+const SPARE_COLUMNS = ['median', 'outages', 'longest', 'ok', 'failed'];
+
+function compareRoutes(routes: readonly RouteSummary[]): string[] {
   const head = ['route', 'down in all', 'outages', 'longest', 'ok', 'failed', 'lost', 'median', 'verdict'];
-  const table = new Table({ head, style: { head: [], border: [] } });
-  for (const { route, totalOutageMs, outages, longestOutageMs, attempts, writes, latencyMs, verdict } of routes) {
-    table.push([
+  const rows = routes.map(
+    ({ route, totalOutageMs, outages, longestOutageMs, attempts, writes, latencyMs, verdict }) => [
       route,
       outages.length === 0 ? 'never' : formatDuration(totalOutageMs),
-      outages.length,
+      String(outages.length),
       outages.length === 0 ? '' : formatDuration(longestOutageMs),
-      attempts.ok,
-      attempts.rejected + attempts.indeterminate,
-      writes === null ? '' : (writes.lost ?? 'unknown'),
+      String(attempts.ok),
+      String(attempts.rejected + attempts.indeterminate),
+      writes === null ? '' : String(writes.lost ?? 'unknown'),
       latencyMs === null ? '' : formatDuration(latencyMs.p50),
       verdict,
-    ]);
-  }
-  return table.toString();
+    ],
+  );
+  const tables = ['', ...SPARE_COLUMNS].map((_name, count) => {
+    const isShown = (_cell: string, index: number): boolean =>
+      !SPARE_COLUMNS.slice(0, count).includes(head[index] ?? '');
+    return alignedLines([head, ...rows].map((row) => row.filter(isShown))).map((line) => `  ${line}`);
+  });
+  return tables.find((lines) => lines.every((line) => columns(line) <= WIDTH)) ?? tables.at(-1) ?? [];
 }
 
-function oneEvent({ from, to, routes }: OutageEvent, index: number): string[] {
+function oneEvent({ from, to, routes }: OutageEvent, all: readonly RouteSummary[]): string[] {
   const width = Math.max(...routes.map(({ route }) => route.length));
-  const [first, last] = [timeOfDay(Date.parse(from)), timeOfDay(Date.parse(to))];
+  const own = all.flatMap(({ outages }) => outages).filter((outage) => outage.from >= from && outage.to <= to);
+  const nodes = `${formatNode(own[0]?.before ?? null)} → ${formatNode(own.findLast(({ after }) => after)?.after ?? null)}`;
   return [
-    `  ${index + 1}. ${first} → ${last}`,
-    ...routes.map((seen) => `     ${seen.route.padEnd(width)}  ${describeEventRoute(seen, seen === routes[0])}`),
+    `  ${toTheSecond(Date.parse(from))} to ${toTheSecond(Date.parse(to))}, ${nodes}`,
+    ...routes.map((seen) => `    ${seen.route.padEnd(width)}  ${describeEventRoute(seen, seen === routes[0])}`),
   ];
 }
 

@@ -70,10 +70,25 @@ describe('the summary of several routes', () => {
 
   it('says in the terminal how the routes differ', () => {
     const text = routesSummaryText(summariseRoutes(['vip', 'direct'], [long, short]));
-    expect(text).toMatch(/direct +│ 21\.0 s +│ 1 +│ 21\.0 s/);
+    expect(text).toMatch(/direct +21\.0 s +1 +21\.0 s/);
     expect(text).toContain('direct  21.0 s, down 10 ms later, back first');
-    expect(text).toContain('vip     23.0 s, 2.01 s longer (1.81 s to 2.21 s), down first, back 2.00 s later');
+    expect(text).toMatch(/vip {5}23.0 s, 2.01 s longer \(1.81 s to 2.21 s\), down first, back 2.00 s\s+later/);
     expect(text).toMatch(/\nPASS on every route\n$/);
+  });
+
+  it.each([
+    ['vip', 'direct'],
+    ['a'.repeat(40), 'b', 'c', 'd'],
+  ])('fits one screen with many outages: %s', (...names) => {
+    const many = summaryOf(Array.from({ length: 30 }, (_none, index) => [index * 60_000, index * 61_000 + 1000]));
+    const lines = routesSummaryText(
+      summariseRoutes(
+        names,
+        names.map(() => many),
+      ),
+    ).split('\n');
+    expect([lines.length <= 23, lines.filter(({ length }) => length > 80)]).toEqual([true, []]);
+    expect(lines).toContainEqual(expect.stringContaining('30.0 s, down first'));
   });
 
   it('gives no limits while a route is not back', () => {

@@ -1,11 +1,18 @@
-import Table from 'cli-table3';
 import { formatDuration } from '../../core/units.js';
+import { alignedLines, clip } from '../../verdict/report/terminal/text.js';
+import type { NodeAnswer } from './attempt.js';
+import { describeError, formatHosts, nameNode, toTheSecond } from './describe-answer.js';
+import { describeOmitted, fitScreen, pickLongest, WIDTH } from './one-screen.js';
 import { SHOWN_RANGES, type HatestSummary, type OutageSummary } from './summary.js';
-import { describeAnswer, describeError, formatHosts, timeOfDay, toTheSecond } from './describe-answer.js';
+import { grouped } from '../../core/grouped.js';
+import { plural } from '../../core/units.js';
 
-const SHOWN_ERRORS = 6;
+const SHOWN_ERRORS = 3;
+const SHOWN_NODES = 4;
+/** Two of them fit a row of the outages. */
+const LONGEST_NODE = 22;
 
-/** Formats the summary as plain lines. */
+/** Formats the summary as plain lines, for one screen. */
 export function summaryText(summary: HatestSummary): string {
   const { attempts, latencyMs, outages, target, durationMs, rate } = summary;
   const what = target.readOnly ? 'reads' : 'writes';
@@ -15,70 +22,83 @@ export function summaryText(summary: HatestSummary): string {
           `${formatDuration(latencyMs.p99)}, all within ${formatDuration(latencyMs.max)}`,
       ]
     : [];
-  const lines = [
+  return fitScreen(outages.length, (shown) => [
     `${formatHosts(target.hosts ?? [target])} ${target.database} as ${target.user}: ` +
       `${formatDuration(durationMs)}, ${rate} ${what}/s`,
     `${attempts.attempted} ${what}: ${attempts.ok} ok, ${attempts.rejected} rejected, ${attempts.indeterminate} ` +
       'indeterminate',
     ...latency,
+    ...answeredLines(summary),
     '',
-    ...outageLines(outages),
-    ...failuresOutside(summary),
+    ...outageLines(outages, shown),
+    ...errorLines(summary),
     ...writeLines(summary),
     ...freshnessLines(summary),
-    ...answeredLines(summary),
-    ...(summary.harnessLateMs > 1000 / rate
-      ? ['', `This program itself was up to ${formatDuration(summary.harnessLateMs)} late: the machine was busy.`]
-      : []),
+    ...describeLateness(summary),
     '',
     verdictLine(summary),
-  ];
-  return `${lines.join('\n')}\n`;
+  ]);
 }
 
-function outageLines(outages: readonly OutageSummary[]): string[] {
+export function describeLateness({ harnessLateMs, rate }: HatestSummary): string[] {
+  if (harnessLateMs <= 1000 / rate) return [];
+  return [`This program itself was up to ${formatDuration(harnessLateMs)} late: the machine was busy.`];
+}
+
+function outageLines(outages: readonly OutageSummary[], shown: number): string[] {
   if (outages.length === 0) return ['No outage.'];
   const total = outages.reduce((sum, { durationMs }) => sum + durationMs, 0);
   const head = outages.length === 1 ? 'One outage:' : `${outages.length} outages, ${formatDuration(total)} in all:`;
-  return [head, ...outages.flatMap(oneOutage)];
+  const rows = pickLongest(outages, shown, ({ durationMs }) => durationMs).map((outage) => [
+    toTheSecond(Date.parse(outage.from)),
+    formatDuration(outage.durationMs),
+    outage.durationMs - outage.uncertaintyMs >= 1 ? formatDuration(outage.durationMs - outage.uncertaintyMs) : '',
+    formatNode(outage.before),
+    outage.ended ? formatNode(outage.after) : 'not over at the end',
+  ]);
+  const table = alignedLines([['began', 'lasted', 'at least', 'before', 'after'], ...rows]);
+  return [head, ...table.map((line) => `  ${line}`), ...describeOmitted(outages.length - shown)];
 }
 
-function oneOutage(outage: OutageSummary, index: number): string[] {
-  const { from, to, ended, durationMs, uncertaintyMs, before, after, errors } = outage;
-  const at = (iso: string) => timeOfDay(Date.parse(iso));
-  const end = ended ? at(to) : 'not over at the end';
-  const shown = errors.slice(0, SHOWN_ERRORS).map(describeError);
-  if (errors.length > SHOWN_ERRORS) shown.push(`and ${errors.length - SHOWN_ERRORS} other kinds of error`);
-  if (errors.length === 0) shown.push('none: the attempts hung');
-  const provenMs = durationMs - uncertaintyMs;
-  const proven = provenMs >= 1 ? ` (at least ${formatDuration(provenMs)})` : '';
+/** `pg1 (TL 2)`, with the timeline of a primary. */
+export function formatNode(answer: NodeAnswer | null): string {
+  if (!answer) return 'none';
+  const timeline = answer.timeline === undefined ? '' : ` (TL ${answer.timeline})`;
+  return clip(nameNode(answer), LONGEST_NODE - timeline.length) + timeline;
+}
+
+function errorLines({ failuresOutsideOutages, errors, outages }: HatestSummary): string[] {
+  if (errors.length === 0) return outages.length > 0 ? ['No error: the attempts hung.'] : [];
+  const outside =
+    failuresOutsideOutages > 0 ? ` (${plural(failuresOutsideOutages, 'attempt')} failed outside of outages)` : '';
+  const which = errors.length > SHOWN_ERRORS ? `The commonest of ${errors.length} kinds of error` : 'Errors';
+  return [`${which}${outside}:`, ...errors.slice(0, SHOWN_ERRORS).map((one) => clip(`  ${describeError(one)}`, WIDTH))];
+}
+
+function writeLines(summary: HatestSummary): string[] {
+  const { writes, verdict } = summary;
+  if (!writes) return [];
+  const { acknowledged, lost, indeterminate, recovered, readBackFrom, readBackFailure } = writes;
+  const source = readBackFrom ? ` Read back from ${nameNode(readBackFrom)}.` : '';
+  const fate = recovered === null ? 'their outcome is unknown' : `${recovered} of them were applied`;
   return [
-    `  ${index + 1}. ${formatDuration(durationMs)}${proven}, ${at(from)} → ${end}`,
-    `     before  ${before ? describeAnswer(before) : 'no node had answered yet'}`,
-    `     after   ${after ? describeAnswer(after) : 'none'}`,
-    ...shown.map((error, position) => `     ${position === 0 ? 'errors' : '      '}  ${error}`),
+    '',
+    `Acknowledged ${acknowledged} writes; lost ${lost ?? 'unknown'}.${source}`,
+    ...(indeterminate > 0 ? [`In doubt (sent, and not acknowledged for certain): ${indeterminate}; ${fate}.`] : []),
+    ...listHarms(summary),
+    ...(verdict === 'fail' && readBackFailure !== null ? [`Not read back: ${readBackFailure}`] : []),
+    ...describeTable(summary),
   ];
 }
 
-function failuresOutside({ failuresOutsideOutages, errors, outages }: HatestSummary): string[] {
-  if (failuresOutsideOutages === 0) return [];
-  const kinds = outages.length > 0 ? '' : `: ${errors.map(describeError).join('; ')}`;
-  const attempts = failuresOutsideOutages === 1 ? '1 attempt' : `${failuresOutsideOutages} attempts`;
-  return [`${attempts} failed outside of outages${kinds}`];
-}
-
-function writeLines({ writes, table, run }: HatestSummary): string[] {
-  if (!writes || !table) return [];
-  const { acknowledged, lost, indeterminate, recovered } = writes;
-  const lines = ['', `Acknowledged ${acknowledged} writes; lost ${lost ?? 'unknown'}.`];
+/** What has happened to writes, beyond their counts. */
+export function listHarms({ writes, run }: HatestSummary): string[] {
+  if (!writes) return [];
+  const lines: string[] = [];
   if (writes.lostNumbers.length > 0) {
     const ranges = writes.lostNumbers.map(([first, last]) => (first === last ? `${first}` : `${first}–${last}`));
     const more = ranges.length < SHOWN_RANGES ? '' : ' …';
-    lines.push(`  Lost: seq ${ranges.join(', ')}${more} of run ${run}`);
-  }
-  if (indeterminate > 0) {
-    const fate = recovered === null ? 'their outcome is unknown' : `${recovered} of them were applied`;
-    lines.push(`In doubt (sent, and not acknowledged for certain): ${indeterminate}; ${fate}.`);
+    lines.push(`Lost: seq ${ranges.join(', ')}${more} of run ${run}`);
   }
   if ((writes.unexpected ?? 0) + (writes.duplicated ?? 0) > 0) {
     lines.push(`Unexpected rows: ${writes.unexpected ?? 0}; rows there more than once: ${writes.duplicated ?? 0}.`);
@@ -87,18 +107,21 @@ function writeLines({ writes, table, run }: HatestSummary): string[] {
     lines.push(`${writes.acknowledgedLocallyOnly} were acknowledged without the synchronous standby.`);
   }
   if (writes.answeredByReadOnlyNode > 0) lines.push(`${writes.answeredByReadOnlyNode} were sent to read-only nodes.`);
-  if (writes.readBackFrom) lines.push(`Read back from ${describeAnswer(writes.readBackFrom)}.`);
-  if (writes.readBackFailure !== null) lines.push(`Not read back: ${writes.readBackFailure}`);
-  if (table.dropped.length > 0) lines.push(`Dropped ${table.dropped.join(' and ')}.`);
-  else if (acknowledged + indeterminate > 0) lines.push(`The rows are in ${table.name}; --drop removes it at the end.`);
   return lines;
 }
 
-function freshnessLines({ freshness }: HatestSummary): string[] {
+export function describeTable({ writes, table }: HatestSummary): string[] {
+  if (!writes || !table) return [];
+  if (table.dropped.length > 0) return [`Dropped ${table.dropped.join(' and ')}.`];
+  return writes.acknowledged + writes.indeterminate > 0
+    ? [`The rows are in ${table.name}; --drop removes it at the end.`]
+    : [];
+}
+
+export function freshnessLines({ freshness }: HatestSummary): string[] {
   if (!freshness) return [];
   const { maxReplayLagMs, maxNewestRowMs, readsWithoutReceiver } = freshness;
   return [
-    '',
     maxReplayLagMs === null ? 'No replica answered.' : `Replay lag at most ${formatDuration(maxReplayLagMs)}.`,
     ...(maxNewestRowMs === null
       ? []
@@ -110,12 +133,11 @@ function freshnessLines({ freshness }: HatestSummary): string[] {
 }
 
 function answeredLines({ answered }: HatestSummary): string[] {
-  if (answered.length === 0) return [];
-  const table = new Table({ head: ['answered by', 'times', 'first', 'last'], style: { head: [], border: [] } });
-  for (const { answer, count, from, to } of answered) {
-    table.push([describeAnswer(answer), count, toTheSecond(Date.parse(from)), toTheSecond(Date.parse(to))]);
-  }
-  return ['', table.toString()];
+  const nodes = [
+    ...grouped(answered, ({ answer }) => `${nameNode(answer)} (${answer.inRecovery ? 'replica' : 'primary'})`),
+  ].map(([node, same]) => `${node} ${same.reduce((sum, { count }) => sum + count, 0)}`);
+  const more = nodes.length > SHOWN_NODES ? `, and ${nodes.length - SHOWN_NODES} more` : '';
+  return nodes.length > 0 ? [`answers by node: ${nodes.slice(0, SHOWN_NODES).join(', ')}${more}`] : [];
 }
 
 function verdictLine({ verdict, cause, target }: HatestSummary): string {

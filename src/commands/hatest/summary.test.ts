@@ -63,12 +63,27 @@ describe('the summary of a session', () => {
   it('passes with an outage when nothing is missing', () => {
     const text = summaryText(summary(failover));
     expect(text).toContain('One outage:');
-    expect(text).toMatch(/1\. 2\.10 s \(at least 1\.90 s\)/);
-    expect(text).toContain('before  PRIMARY - 10.0.0.1 (patroni1, timeline 1)');
-    expect(text).toContain('after   PRIMARY - 10.0.0.2 (patroni2, timeline 2)');
+    expect(text).toMatch(
+      /began +lasted +at least +before +after\n.* 2\.10 s +1\.90 s +patroni1 \(TL 1\) +patroni2 \(TL 2\)/,
+    );
     expect(text).toContain('20 × ECONNREFUSED');
     expect(text).toContain('Acknowledged 20 writes; lost 0.');
     expect(text).toContain('PASS');
+  });
+
+  it("fits one screen with the longest of many outages, and has the user's names", () => {
+    const one = summary(failover);
+    const outages = one.outages.flatMap((outage) =>
+      Array.from({ length: 40 }, (_none, index) => ({
+        ...outage,
+        durationMs: index === 30 ? 55_000 : 1000,
+        before: outage.before && { ...outage.before, name: 'pg1' },
+        after: outage.after && { ...outage.after, name: 'a-very-long-name.of-a-host.example.com' },
+      })),
+    );
+    const lines = summaryText({ ...one, outages }).split('\n');
+    expect([lines.length, lines.filter(({ length }) => length > 80)]).toEqual([23, []]);
+    expect(lines).toContainEqual(expect.stringMatching(/55\.0 s .* pg1 \(TL 1\) +a-very-long/));
   });
 
   it('promises nothing for a write that was acknowledged without the synchronous standby', () => {
