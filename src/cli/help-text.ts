@@ -46,3 +46,37 @@ export function shortenHelp(
     return [usage, `${description}\n${formatExamples(examples)}`, ...lists].join('\n\n');
   }
 }
+
+/** The commands of the main help, each with a summary that fits one line. */
+const EVERYDAY = {
+  run: 'start a test cluster, break it, and write a report',
+  list: 'list the scenarios, beginning with the ten to try first',
+  campaign: 'repeat a scenario, report the timings, and compare settings',
+  audit: 'try a dozen failures on a copy of your cluster, and prove each fix',
+  drill: 'try those failures on your own cluster, with your consent',
+  up: 'start a test cluster and leave it running, or show those that run',
+  down: 'remove the test clusters that were left running',
+  setup: 'prepare this machine: engine, Compose, images',
+};
+
+/** Makes the main help one screen. `--help-all` lists every command, and then the `appendix`. Call it last. */
+export function shortenMainHelp(cli: Command, appendix: string): Command {
+  const whole = cli.configureHelp();
+  const formatHelp = (_command: Command, helper: Help): string => {
+    const [usage, description] = Help.prototype.formatHelp.call(helper, cli, helper).split('\n\n');
+    const width = Math.max(...Object.keys(EVERYDAY).map(({ length }) => length));
+    const commands = Object.entries(EVERYDAY).map(([name, summary]) => `  ${name.padEnd(width)}  ${summary}`);
+    const further = [
+      '  patroni-chaos run leader-kill   a first run',
+      '  patroni-chaos COMMAND --help    the options of a command',
+      '  patroni-chaos --help-all        all commands, and the exit codes',
+      '  patroni-chaos --version         the version',
+    ];
+    return [usage, '', description, '', 'Everyday commands:', ...commands, '', 'Next:', ...further, ''].join('\n');
+  };
+  // As an option of the program, it would also be taken from `run --help-all`.
+  const parseOptions = cli.parseOptions.bind(cli);
+  cli.parseOptions = (words) =>
+    words[0] === '--help-all' ? cli.configureHelp(whole).addHelpText('after', appendix).help() : parseOptions(words);
+  return cli.configureHelp({ ...whole, formatHelp });
+}

@@ -36,6 +36,20 @@ it.each(HELPS)('the help of %s fits 80 columns', (_name, help) => {
   expect(help.split('\n').filter((line) => columns(line) > 80)).toEqual([]);
 });
 
+it('the main help is one screen, and --help-all has every command', () => {
+  const cli = program(() => undefined);
+  const names = cli.commands.map((command) => command.name());
+  const listNames = (help: string): string[] => help.match(/(?<=^ {2})[a-z]+(?= {2})/gm) ?? [];
+  const short = printHelp(cli);
+  expect(short.split('\n').length).toBeLessThanOrEqual(24);
+  expect(names).toEqual(expect.arrayContaining(listNames(short)));
+  let all = '';
+  cli.configureOutput({ writeOut: (part) => void (all += part) });
+  expect(() => cli.parse(['--help-all'], { from: 'user' })).toThrow(expect.objectContaining({ exitCode: 0 }));
+  expect(listNames(all)).toEqual(expect.arrayContaining(names));
+  expect(all).toContain('Exit codes:');
+});
+
 it.each(['run', 'campaign', 'audit', 'drill'])('the help of %s has examples', (name) => {
   expect(EXAMPLES.filter((example) => example.startsWith(`${name} `)).length).toBeGreaterThan(1);
 });

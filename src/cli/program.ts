@@ -33,7 +33,7 @@ import { withoutPassword } from '../core/libpq/conninfo.js';
 import { DATA_OPTION, EXTENSION_OPTION, LOCALE_OPTION } from './options/data-options.js';
 import { announceIgnoredOptions } from './options/ignored-options.js';
 import { addDrillOptions } from './options/ssh-options.js';
-import { shortenHelp, formatExitCodes } from './help-text.js';
+import { shortenHelp, shortenMainHelp, formatExitCodes } from './help-text.js';
 import { fitMessage } from './messages.js';
 import { addConfigOptions } from './options/config-options.js';
 import type { StackOptions } from '../commands/request/parts.js';
@@ -55,6 +55,9 @@ const RUN_EXAMPLES = {
   'How long is my service down?': 'run leader-kill --app ./serve --url http://127.0.0.1:8000/',
 };
 
+const UP_CHOICES =
+  'for config stack set topology profile replication data extension locale tls suite versions patroniSource'.split(' ');
+
 /** Defines all commands. `finish` gets the stdout and the exit code of the one that ran. */
 export function program(finish: (result: CommandResult) => void): Command {
   const act =
@@ -67,7 +70,6 @@ export function program(finish: (result: CommandResult) => void): Command {
   const cli = new Command('patroni-chaos')
     .description('Breaks a real Patroni cluster in containers, and reports how long it was down and what was lost.')
     .version(packageVersion())
-    .addHelpText('after', EXIT_CODES)
     .configureHelp({ groupItems, subcommandTerm: (command) => command.name(), minWidthToWrap: 20 })
     .showSuggestionAfterError()
     // It repeats a mistyped option with its value.
@@ -87,9 +89,10 @@ export function program(finish: (result: CommandResult) => void): Command {
   addDrillOptions(addProjectOptions(addSpreadOptions(run, ['keep', 'bail', 'attach']), ['keep']))
     .option('--keep', 'leave the test cluster running, and print how to connect', false)
     .addOption(
-      new Option('--attach [name]', 'break the test cluster that `up` left running, and leave it running').conflicts(
-        'keep',
-      ),
+      new Option(
+        '--attach [name]',
+        'break the test cluster that `up` left running; it remembers the options of `up`',
+      ).conflicts('keep'),
     )
     .addOption(
       new Option(
@@ -165,7 +168,9 @@ export function program(finish: (result: CommandResult) => void): Command {
       ),
     );
   addConfigOptions(cli.command('up'))
-    .description('start a test cluster and leave it running')
+    .description('start a test cluster and leave it running, or show those that run')
+    .addOption(new Option('--list', 'start none, and list the running ones').conflicts([...UP_CHOICES, 'show']))
+    .addOption(new Option('--show [name]', 'start none, and print again how to reach one').conflicts(UP_CHOICES))
     .option('--for <scenario>', 'the test cluster that this scenario needs, for `run --attach`')
     .option('--topology <name>', 'its DCS and proxy, from `list --topologies` (default: haproxy)')
     .option('--profile <name>', 'its timers: fast, production or reference (default: fast)')
@@ -178,7 +183,16 @@ export function program(finish: (result: CommandResult) => void): Command {
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION)
     .addOption(JSON_OPTION)
-    .action(act(async (options: UpCommandOptions) => (await import('./machine/stacks.js')).upCommand(options)));
+    .action(
+      act(async ({ list, show, ...options }: UpCommandOptions & { list?: true; show?: true | string }) => {
+        if (list) return (await import('./machine/kept-clusters.js')).listClustersCommand(options);
+        if (show === undefined) return (await import('./machine/stacks.js')).upCommand(options);
+        return (await import('./machine/kept-clusters.js')).showClusterCommand(
+          show === true ? undefined : show,
+          options,
+        );
+      }),
+    );
   addLabCommand(cli, act);
   addAuditCommand(cli, act);
   addDrillCommand(cli, act);
@@ -283,7 +297,7 @@ export function program(finish: (result: CommandResult) => void): Command {
         (await import('./watch/hatest.js')).hatestCommand(port, options),
       ),
     );
-  return announceIgnoredOptions(cli);
+  return announceIgnoredOptions(shortenMainHelp(cli, EXIT_CODES));
 }
 
 const HATEST_CODES = {

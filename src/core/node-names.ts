@@ -30,6 +30,13 @@ export function showNode(node: string, names: NodeNames): string {
   return names && Object.hasOwn(names, node) ? (names[node] ?? node) : node;
 }
 
+/** "pg1 is patroni1, pg2 is patroni2", for the places that keep our names. */
+export function formatNodeNames(names: NonNullable<NodeNames>): string {
+  return Object.entries(names)
+    .map(([node, name]) => `${name} is ${node}`)
+    .join(', ');
+}
+
 /** Returns a text of ours with the user's name for each node. */
 export function showNodesIn(text: string, names: NodeNames): string {
   return names ? text.replaceAll(OUR_NAME, (node) => showNode(node, names)) : text;

@@ -53,6 +53,7 @@ import { VerdictFollower } from './steps/follow-verdict.js';
 import { maskScenario } from '../scenario/file/mask.js';
 import { awaitLateOutage } from './load/late-outage.js';
 import { showNodesIn } from '../core/node-names.js';
+import { rememberCluster } from './stack/kept-cluster.js';
 
 /** A route without an acknowledged write for this long is down, even under the slowest load. */
 const SILENT_MS = 3000;
@@ -99,6 +100,10 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
     asChaosError,
   );
   const kept = options.keep && run.cluster && { keptCluster: run.cluster };
+  if (kept) {
+    const command = options.reproduce ?? `a run of ${options.scenario.name}`;
+    rememberCluster({ cluster: kept.keptCluster, nodeNames: result.nodeNames, startedAt: known.startedAt, command });
+  }
   return { result, events: recorder.events, directory: directory.path, failure: failure ?? unwritten, ...kept };
 }
 

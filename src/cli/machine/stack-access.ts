@@ -9,6 +9,43 @@ import type { Engine } from '../../infra/docker/engine.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 import { targetsOf } from '../../run/load/targets.js';
 import { locateKeptStack } from '../../run/stack/kept-stack.js';
+import type { KeptCluster } from '../../run/stack/kept-cluster.js';
+import { reachPorts, withPublishedPorts } from '../../targets/stack/engine-tunnel.js';
+import { writeTlsFiles, type TlsFiles } from './up-tls.js';
+
+/** How to reach a cluster that was left running. */
+export interface Access extends Pick<KeptCluster, 'cluster' | 'nodeNames' | 'scenario'> {
+  /** By the name of their node. */
+  containers: Record<string, string>;
+  leader: string | null;
+  passwordFile: string;
+  tls: TlsFiles | undefined;
+}
+
+/** Writes the logins of a cluster to its private folder, and looks up its containers and its leader. */
+export async function inspectAccess(
+  engine: Engine,
+  kept: Pick<KeptCluster, 'cluster' | 'nodeNames' | 'scenario'>,
+): Promise<Access> {
+  const cluster = withPublishedPorts(kept.cluster);
+  const passwordFile = writePasswordFile(cluster);
+  const tls = writeTlsFiles(cluster, passwordFile);
+  const reached = { ...cluster, nodes: await reachPorts(engine, cluster) };
+  const [containers, leader] = await Promise.all([nameContainers(engine, cluster), findLeader(reached)]);
+  return { ...kept, cluster, containers, leader, passwordFile, tls };
+}
+
+/** The document of `up --json`. As in run.json, `nodeNames` has the user's names, and the other fields have ours. */
+export function describeAccess({ cluster, nodeNames, containers, leader, passwordFile, tls }: Access): object {
+  const nodes = cluster.nodes.map(({ name, role, ports }) => ({
+    name,
+    role,
+    container: containers[name],
+    ports: Object.fromEntries([...ports.values()].map(({ container, host, port }) => [container, `${host}:${port}`])),
+  }));
+  const { composeProject: project, versions } = cluster;
+  return { project, leader, ...listApplicationUrls(cluster), passwordFile, tls, versions, nodeNames, nodes };
+}
 
 /** The application's URLs, named as in the library. The superuser's password stays in the password file. */
 export function listApplicationUrls(cluster: Cluster): ConnectionStrings & Pick<TestCluster, 'routes'> {
@@ -24,7 +61,7 @@ export function listApplicationUrls(cluster: Cluster): ConnectionStrings & Pick<
 }
 
 /** The name of each node's container, by the node's name. */
-export async function nameContainers({ docker }: Engine, { nodes }: Cluster): Promise<Record<string, string>> {
+async function nameContainers({ docker }: Engine, { nodes }: Cluster): Promise<Record<string, string>> {
   const names = nodes.map(async (node) => {
     const { Name } = await docker.getContainer(containerIdOf(node)).inspect();
     return [node.name, Name.replace(/^\//, '')] as const;
@@ -38,7 +75,7 @@ export async function findLeader(cluster: Cluster): Promise<string | null> {
 }
 
 /** Writes the stack's passwords to a file for libpq, readable by its owner only. */
-export function writePasswordFile(cluster: Cluster): string {
+function writePasswordFile(cluster: Cluster): string {
   const file = join(locateKeptStack(cluster.runId), 'pgpass');
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   const { app, superuser } = cluster.topology.accounts;

@@ -1,4 +1,5 @@
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { formatJson } from '../json-output.js';
 import { EnvironmentError, NotPossibleError, ExitCode, messageOf, UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
@@ -15,7 +16,6 @@ import { pinPatroniSource } from '../../infra/images/patroni-source.js';
 import { forgetLab } from '../../targets/lab/files.js';
 import { newRunOwner, reasonToLeave, runLabelOf } from '../../infra/docker/labels.js';
 import { composeProjectOf, removeStack } from '../../targets/stack/stack.js';
-import { withPublishedPorts } from '../../targets/stack/engine-tunnel.js';
 import { NoClusterError } from '../../targets/stack/no-cluster.js';
 import { locateProblems } from '../../run/stack/locate-problems.js';
 import { bringUpWatched } from '../../run/stack/start-stack.js';
@@ -30,17 +30,15 @@ import {
 import { imageNeeds, resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
 import { targetsOf } from '../../run/load/targets.js';
-import type { WrittenPackages } from '../../cluster/topology/packages.js';
 import { refuseUnknownSettings, versionProblems } from '../../cluster/topology/versions.js';
-import type { ReplicationMode } from '../../cluster/topology/replication-modes.js';
 import { addProxy } from '../../scenario/file/added-proxy.js';
 import { isolateByDefault } from '../../scenario/file/commands.js';
-import { findScenario } from '../../scenario/file/find.js';
+import { fileOfScenario, findScenario } from '../../scenario/file/find.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
-import { forgetKeptStack, listKeptStacks, storeKeptStack } from '../../run/stack/kept-stack.js';
+import { forgetKeptStack, listKeptStacks, storeKeptStack, type KeptOptions } from '../../run/stack/kept-stack.js';
 import { listStackUsers } from '../../run/stack/stack-lease.js';
-import { findLeader, listApplicationUrls, nameContainers, writePasswordFile } from './stack-access.js';
+import { describeAccess, inspectAccess, type Access } from './stack-access.js';
 import { describeRunningStack, formatStackOptions } from './up-text.js';
 import { applySettings, makeBareScenario, stackFrom } from '../../scenario/file/stack-file.js';
 import { interruptible } from '../interrupt.js';
@@ -52,26 +50,22 @@ import { withDataChoices } from '../../scenario/file/data-files.js';
 import { dumpNeedsOf, withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
 import { makeLeader } from '../../run/parts/first-leader.js';
 import { remotesOf, type Remotes } from '../../infra/remote/remotes.js';
-import { writeTlsFiles, type TlsFiles } from './up-tls.js';
 import type { StoredUndo } from '../../scenario/faults/undo/define-undo.js';
-import { mergeVersions } from '../../cluster/topology/origins.js';
+import { mergeVersions, resolveBinaries } from '../../cluster/topology/origins.js';
 import { resolveChoices } from '../../commands/request/choices.js';
-import type { StackOptions } from '../../commands/request/parts.js';
 import { withoutReplication } from '../../cluster/topology/replication.js';
 import { summarizeConfig } from '../run/config-summary.js';
+import { maskOptions } from '../../commands/request/mask-options.js';
+import { storeNodeNames } from '../../commands/hatest/node-names.js';
+import { rememberCluster } from '../../run/stack/kept-cluster.js';
+import { openSuperuserSession } from '../../run/load/superuser-session.js';
+import { wallNow } from '../../core/clock.js';
+import { formatDuration } from '../../core/units.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
 
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
-export interface UpCommandOptions extends WrittenPackages, Pick<StackOptions, 'config' | 'stack' | 'set'> {
-  /** The name or file of a scenario. */
-  for?: string | undefined;
-  topology?: string | undefined;
-  data?: string[] | undefined;
-  extension?: readonly string[] | undefined;
-  locale?: readonly string[] | undefined;
-  profile?: string | undefined;
-  replication?: ReplicationMode | undefined;
-  tls?: boolean | undefined;
+export interface UpCommandOptions extends KeptOptions {
   json: boolean;
 }
 
@@ -81,6 +75,7 @@ export interface UpCommandOptions extends WrittenPackages, Pick<StackOptions, 'c
  */
 export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
   const { stack: named, userOptions } = await chooseStack(options);
+  const [typed, chosen] = [formatStackOptions(maskOptions(options)), await pinOptions(options)];
   // The user, or a run that attaches, may run any command on it.
   const { topology, settings } = await resolveStack(isolateByDefault(named));
   (await dumpNeedsOf(named)).warnings.forEach(notify);
@@ -99,7 +94,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   const images = await provideImages(engine, imageNeeds([{ topology, settings }]), { log: notify, signal });
   await sweep(engine, notify);
   const others = (await listKeptStacks(engine)).map(composeProjectOf);
-  if (others.length > 0) notify(`also running: ${others.join(', ')}. Give --attach and down the name of one cluster.`);
+  if (others.length > 0) notify(`also running: ${others.join(', ')}. \`patroni-chaos up --list\` shows them.`);
   const runId = runLabelOf(newRunOwner(true));
   // For `down`, should this process be killed while the engine still creates containers.
   const journal = new Journal(runId, engine.place);
@@ -119,9 +114,9 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
       return failWithoutBridge(error);
     })
     .finally(() => journal.discard());
-  const published = withPublishedPorts(cluster);
-  let passwordFile: string;
-  let tls: TlsFiles | undefined;
+  const { nodeNames } = named;
+  const kept = { cluster, nodeNames, scenario: chosen.for ?? 'leader-kill' };
+  let access: Access;
   try {
     refuseUnknownSettings(settings, cluster);
     if (hasData(named)) {
@@ -137,35 +132,41 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
       });
     }
     if (named.firstLeader !== undefined) await makeLeader(cluster, named.firstLeader, signal);
-    passwordFile = writePasswordFile(cluster);
-    tls = writeTlsFiles(cluster, passwordFile);
-    storeKeptStack(published, settings, formatStackOptions(options), await topologyOf({ ...named, isolated: false }));
+    access = await inspectAccess(engine, kept);
+    await tellNamesToHatest(cluster, access);
+    const open = await topologyOf({ ...named, isolated: false });
+    storeKeptStack(access.cluster, settings, { options: typed, chosen }, open);
+    rememberCluster({ ...kept, startedAt: wallNow().toISOString(), command: `patroni-chaos up ${typed}`.trimEnd() });
   } catch (error) {
     // It is kept: no sweep would remove it.
     await removeStack(engine, cluster.runId);
     forgetKeptStack(cluster.runId);
     throw error;
   }
-  const [containers, leader] = await Promise.all([nameContainers(engine, cluster), findLeader(cluster)]);
-  const nodes = published.nodes.map(({ name, role, ports }) => ({
-    name,
-    role,
-    container: containers[name],
-    ports: Object.fromEntries([...ports.values()].map(({ container, host, port }) => [container, `${host}:${port}`])),
-  }));
-  const found = {
-    project: cluster.composeProject,
-    leader,
-    ...listApplicationUrls(cluster),
-    passwordFile,
-    tls,
-    versions: cluster.versions,
-    times,
-    nodes,
+  const stdout = options.json
+    ? formatJson({ ...describeAccess(access), times })
+    : describeRunningStack(access, `is up after ${formatDuration(times.streamingMs)}`);
+  return { exitCode: ExitCode.pass, stdout };
+}
+
+/** The options with absolute paths, and the commit of a branch: a run may attach later, from another folder. */
+async function pinOptions({ json: _json, ...options }: UpCommandOptions): Promise<KeptOptions> {
+  const pin = (path: string): string => (existsSync(path) ? resolve(path) : path);
+  const { for: scenario, config, stack, data, patroniSource } = options;
+  return {
+    ...resolveBinaries(options, '.'),
+    for: scenario && (fileOfScenario(scenario) === undefined ? pin(scenario) : scenario),
+    config: config?.map(pin),
+    stack: stack && pin(stack),
+    data: data?.map(pin),
+    patroniSource: patroniSource && (await pinPatroniSource(patroniSource)),
   };
-  if (options.json) return { exitCode: ExitCode.pass, stdout: formatJson(found) };
-  const running = { cluster: published, containers, leader, upMs: times.streamingMs, passwordFile, tls, options };
-  return { exitCode: ExitCode.pass, stdout: describeRunningStack(running) };
+}
+
+async function tellNamesToHatest(cluster: Cluster, { nodeNames, leader }: Access): Promise<void> {
+  if (!nodeNames || leader === null) return;
+  const session = openSuperuserSession(targetsOf(cluster), leader);
+  await session.query(storeNodeNames(nodeNames)).finally(() => session.close());
 }
 
 /** The stack of the scenario that `--for` names, or else that of the other options alone. */

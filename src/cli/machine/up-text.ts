@@ -1,34 +1,27 @@
 import { isIPv6 } from 'node:net';
+import { isAbsolute } from 'node:path';
 import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { unsharedPorts } from '../../cluster/topology/ports.js';
 import { NotPossibleError } from '../../core/errors.js';
 import { formatFlags, shellQuoted } from '../../core/shell.js';
-import { formatDuration } from '../../core/units.js';
 import { connectEngine } from '../../infra/docker/engine.js';
 import { targetsOf, type Targets } from '../../run/load/targets.js';
-import { DEFAULT_TOPOLOGY } from '../../scenario/file/schema.js';
-import { wrap } from '../../verdict/report/terminal/text.js';
-import { findLeader, listApplicationUrls, nameContainers, writePasswordFile } from './stack-access.js';
-import type { UpCommandOptions } from './stacks.js';
-import { describeTls, formatPath, writeTlsFiles, type TlsFiles } from './up-tls.js';
+import { cell, columns, wrap } from '../../verdict/report/terminal/text.js';
+import { inspectAccess, listApplicationUrls, type Access } from './stack-access.js';
+import type { KeptOptions } from '../../run/stack/kept-stack.js';
+import { describeTls, formatPath, type TlsFiles } from './up-tls.js';
+import { formatNodeNames, showNode, type NodeNames } from '../../core/node-names.js';
 
 const WIDTH = 80;
 
-/** What `up` tells of its stack. */
-interface RunningStack {
-  cluster: Cluster;
-  /** By the name of their node. */
-  containers: Record<string, string>;
-  leader: string | null;
-  upMs: number;
-  passwordFile: string;
-  tls: TlsFiles | undefined;
-  options: UpCommandOptions;
-}
+/** A longer name of a node gets a line of its own. */
+const LONGEST_NAME = 12;
 
-/** The leader, the containers with their ports, and the commands to go on with. */
-export function describeRunningStack(stack: RunningStack): string {
-  const { cluster, containers, leader, upMs, passwordFile, tls } = stack;
+/** The leader, the containers with their ports, and the commands to go on with. `state` ends the first sentence. */
+export function describeRunningStack(access: Access, state: string): string {
+  const { cluster, containers, leader, passwordFile, tls, scenario } = access;
+  const name = cluster.composeProject;
+  const witness = patroniNodes(cluster).find((node) => node.name !== leader)?.name;
   const container = leader === null ? undefined : containers[leader];
   const commands: Record<string, string[]> = {
     'Connect, or watch writes as an application sees them': [
@@ -36,40 +29,63 @@ export function describeRunningStack(stack: RunningStack): string {
       ...clientCommands(routesFor(cluster)),
     ],
     [`It has TLS for ${tls?.servers.join(', ')}. Read it with`]: tls ? describeTls(cluster, tls) : [],
-    'Break it from another terminal, with a scenario or with your tests': [
-      formatRun(stack.options, cluster.composeProject),
-      'PATRONI_CHAOS_ATTACH=1 npx vitest run',
-    ],
+    'Break it from another terminal, with a scenario or with your tests':
+      scenario === undefined
+        ? []
+        : [
+            `patroni-chaos run ${formatScenario(scenario)} --attach ${name}`,
+            `PATRONI_CHAOS_ATTACH=${name} npx vitest run`,
+          ],
+    // A node that has only just started cannot list them yet.
     'Or kill the leader by hand, start it again, and list the members': container
-      ? [`docker kill ${container}`, `docker start ${container}`, `docker exec ${container} patronictl list`]
+      ? [
+          `docker kill ${container}`,
+          `docker start ${container}`,
+          `docker exec ${containers[witness ?? ''] ?? container} patronictl list`,
+        ]
       : [],
-    'Remove it, with its data': [`patroni-chaos down ${cluster.composeProject}`],
+    'Print this again, or remove the cluster with its data': [
+      `patroni-chaos up --show ${name}`,
+      `patroni-chaos down ${name}`,
+    ],
   };
   return [
-    `${cluster.composeProject} is up after ${formatDuration(upMs)}. ${leader ?? 'No node'} is the leader.`,
+    ...wrap(`${name} ${state}. ${describeLeader(access)}`, WIDTH),
     '',
-    ...listContainers(stack),
-    ...describeTaken(cluster.nodes, unsharedPorts(cluster.topology)),
+    ...listContainers(access),
+    ...(scenario === undefined ? [] : describeTaken(cluster.nodes, unsharedPorts(cluster.topology))),
+    ...describeOurNames(access),
     ...formatSections(commands),
     '',
   ].join('\n');
 }
 
 /** Writes the logins of a stack that `--keep` has left running, and returns how to connect to it. */
-export async function describeKeptStack(cluster: Cluster): Promise<string> {
-  const passwordFile = writePasswordFile(cluster);
-  const login = formatLogin(passwordFile, writeTlsFiles(cluster, passwordFile));
-  const [containers, leader] = await Promise.all([nameContainers(await connectEngine(), cluster), findLeader(cluster)]);
+export async function describeKeptStack(kept: Cluster, nodeNames: NodeNames): Promise<string> {
+  const access = await inspectAccess(await connectEngine(), { cluster: kept, nodeNames });
+  const { cluster, containers, leader, passwordFile, tls } = access;
   const container = containers[leader ?? patroniNodes(cluster)[0]?.name ?? ''];
   const [psql] = clientCommands(routesFor(cluster));
   const commands = {
-    'Connect with psql': psql === undefined ? [] : [login, psql],
+    'Connect with psql': psql === undefined ? [] : [formatLogin(passwordFile, tls), psql],
     'Connect an application': psql === undefined ? [] : [listApplicationUrls(cluster).connectionString],
     "List the members, or read a node's log": [`docker exec ${container} patronictl list`, `docker logs ${container}`],
     'Remove it, with its data': [`patroni-chaos down ${cluster.composeProject}`],
   };
-  const title = `The test cluster is still running. ${leader ?? 'No node'} is the leader.`;
-  return ['', title, ...formatSections(commands), ''].join('\n');
+  const title = `The test cluster is still running. ${describeLeader(access)}`;
+  return ['', title, ...describeOurNames(access), ...formatSections(commands), ''].join('\n');
+}
+
+function describeLeader({ leader, nodeNames }: Access): string {
+  return `${leader === null ? 'No node' : showNode(leader, nodeNames)} is the leader.`;
+}
+
+function describeOurNames({ nodeNames }: Access): string[] {
+  return nodeNames ? ['', ...wrap(`In patronictl and the logs, ${formatNodeNames(nodeNames)}.`, WIDTH)] : [];
+}
+
+function formatScenario(scenario: string): string {
+  return isAbsolute(scenario) ? formatPath(scenario) : shellQuoted(scenario);
 }
 
 function formatLogin(passwordFile: string, tls: TlsFiles | undefined): string {
@@ -82,34 +98,34 @@ function formatSections(commands: Record<string, string[]>): string[] {
   return sections.flatMap(([title, lines]) => ['', `${title}:`, ...lines.map(fitCommand)]);
 }
 
-function listContainers({ cluster: { nodes }, containers }: RunningStack): string[] {
+function listContainers({ cluster: { nodes }, containers, nodeNames }: Access): string[] {
   const hosts = new Set(nodes.flatMap(({ ports }) => [...ports.values()].map(({ host }) => host)));
   const isClosed = (host: string): boolean => hosts.size > 1 && host === '127.0.0.1';
   const open = [...hosts].filter((host) => !isClosed(host));
-  const width = Math.max(...Object.values(containers).map(({ length }) => length));
+  const names = nodes.map(({ name }) => showNode(name, nodeNames));
+  const ofName = Math.max(4, ...names.map(columns).filter((width) => width <= LONGEST_NAME));
+  const ofContainer = Math.max(...Object.values(containers).map(({ length }) => length));
+  const format = (name: string, container: string, ports: string): string =>
+    `  ${cell(name, ofName)}  ${container.padEnd(ofContainer)}  ${ports}`.trimEnd();
   const rows = nodes.flatMap(({ name, ports }) => {
     const pairs = [...ports.values()].map(
       ({ container, host, port }) => `${container} → ${port}${isClosed(host) ? '*' : ''}`,
     );
-    const lines = wrap(pairs.join(', '), WIDTH - width - 4, pairs);
-    return lines.map((line, index) => [index === 0 ? (containers[name] ?? name) : '', line]);
+    const [first = '', ...more] = wrap(pairs.join(', '), WIDTH - ofName - ofContainer - 6, pairs);
+    const shown = showNode(name, nodeNames);
+    const isLong = columns(shown) > ofName;
+    return [
+      ...(isLong ? [`  ${shown}`] : []),
+      format(isLong ? '' : shown, containers[name] ?? '', first),
+      ...more.map((line) => format('', '', line)),
+    ];
   });
-  const legend = open.length < hosts.size ? [['', "* only on 127.0.0.1 of the engine's machine"]] : [];
-  return [['container', `its port → port on ${open.join(', ')}`], ...rows, ...legend].map(([left = '', right]) =>
-    `  ${left.padEnd(width)}  ${right}`.trimEnd(),
-  );
-}
-
-/** `run` has all options of `up` but two. For those, the scenario itself has to name the stack. */
-function formatRun(options: UpCommandOptions, name: string): string {
-  const isUsual = (options.topology ?? DEFAULT_TOPOLOGY) === DEFAULT_TOPOLOGY && !options.tls;
-  const shared = formatStackOptions({ ...options, for: undefined, topology: undefined, tls: undefined });
-  const scenario = shellQuoted(options.for ?? (isUsual ? 'leader-kill' : 'SCENARIO_FOR_THIS_STACK'));
-  return `patroni-chaos run ${scenario} --attach ${name} ${shared}`.trimEnd();
+  const legend = open.length < hosts.size ? ["  * only on 127.0.0.1 of the engine's machine"] : [];
+  return [format('node', 'container', `port → port on ${open.join(', ')}`), ...rows, ...legend];
 }
 
 /** The options of `up` that choose the stack, as a command line has them. */
-export function formatStackOptions(options: Omit<UpCommandOptions, 'json'>): string {
+export function formatStackOptions(options: KeptOptions): string {
   const { stack, topology, profile, replication, tls, suite, patroniSource, data, extension, locale } = options;
   const versions = Object.entries(options.versions ?? {}).map(([program, from]) => `${program}=${from}`);
   const packages = { suite, versions, patroniSource, extension, locale };

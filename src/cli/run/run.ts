@@ -22,6 +22,7 @@ import { terminalWidth, useColor } from './screen.js';
 import { summaryOptions } from './summary-options.js';
 import { resolveChoices } from '../../commands/request/choices.js';
 import { findReport } from '../../run/output/directory.js';
+import type { NodeNames } from '../../core/node-names.js';
 
 export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selection, 'names'>> {
   out: string;
@@ -81,7 +82,7 @@ async function runSelected(
   done: Done[],
 ): Promise<void> {
   const choices = {
-    ...(await resolveChoices(request.stack, { log, attach: options.attach })),
+    ...(await resolveChoices(request.stack, { log, attach: options.attach, attachTo: options.attachTo })),
     out: options.out,
     seed: options.seed,
   };
@@ -108,7 +109,9 @@ async function runSelected(
         const { events, keptCluster, ...kept } = outcome;
         const shown =
           events && !options.json ? await prepareSummary({ ...kept, events }, job.file, options) : undefined;
-        const access = keptCluster ? await describeAccess(keptCluster) : await suggestUp(kept, job, options);
+        const access = keptCluster
+          ? await describeAccess(keptCluster, kept.result.nodeNames)
+          : await suggestUp(kept, job, options);
         if (options.json) process.stderr.write(access);
         done.push({ ...kept, shown, access });
         await writeOverview(done, overview);
@@ -145,7 +148,9 @@ async function suggestUp(
 }
 
 /** An engine that has gone away must not hide the verdict. */
-async function describeAccess(cluster: NonNullable<RunOutcome['keptCluster']>): Promise<string> {
+async function describeAccess(cluster: NonNullable<RunOutcome['keptCluster']>, nodeNames: NodeNames): Promise<string> {
   const { describeKeptStack } = await import('../machine/up-text.js');
-  return describeKeptStack(cluster).catch(() => '\nThe test cluster was kept; `patroni-chaos down` removes it.\n');
+  return describeKeptStack(cluster, nodeNames).catch(
+    () => '\nThe test cluster was kept; `patroni-chaos down` removes it.\n',
+  );
 }

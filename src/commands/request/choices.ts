@@ -4,7 +4,8 @@ import { settingLabel, type SettingOverrides } from '../../cluster/components/se
 import { UsageError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { readStackInput } from '../../scenario/file/stack-file.js';
-import type { Choices } from '../../scenario/file/to-run.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
 import { applyConfiguration, isWhole } from './matrix-option.js';
 import { parseSet } from './set-option.js';
@@ -18,16 +19,29 @@ interface ResolveOptions extends Pick<ReadOptions, 'check'> {
   log?: ((line: string) => void) | undefined;
   /** The run takes the stack of `up`, which always has one address for applications. */
   attach?: boolean | undefined;
+  /** The name of that stack, where several run. */
+  attachTo?: string | undefined;
+  /** A test has no scenario of its own, so it takes the stack of the one that `up --for` named. */
+  isTest?: boolean | undefined;
 }
 
 /**
  * Turns the options of a command or a program into what `loadToRun` takes: parses `--set`, and reads `--config`.
- * Choices that are resolved already stay as they are.
+ * Choices that are resolved already stay as they are. A run that attaches gets the options of `up` too.
  * @throws UsageError for a bad setting or file, or for one thing that is chosen twice
  */
-export async function resolveChoices(
+export async function resolveChoices(given: StackOptions & Choices, options: ResolveOptions = {}): Promise<Choices> {
+  if (!options.attach) return resolveGiven(given, options);
+  const { inheritOptions } = await import('./kept-options.js');
+  const { options: all, upFor } = await inheritOptions(given, options.attachTo, options.log);
+  const choices = { ...(await resolveGiven(all, options)), needsProxy: true };
+  if (!options.isTest || upFor === undefined) return choices;
+  return { ...choices, userStack: (await loadToRun(await findScenario(upFor), choices)).stack };
+}
+
+async function resolveGiven(
   { config, set = [], rtoMs, rpoMs, ...given }: StackOptions & Choices,
-  options: ResolveOptions = {},
+  options: ResolveOptions,
 ): Promise<Choices> {
   const { dimensions, further } = parseSet(set);
   const whole = dimensions.filter(isWhole);
@@ -63,7 +77,6 @@ export async function resolveChoices(
     consultRules:
       own || !choices.consultRules ? (scenario) => consultRules(scenario, own, userOptions) : choices.consultRules,
     ...(own && { stack: own.stack.file, userStack: own.stack }),
-    ...(options.attach && { needsProxy: true }),
     ...(settings.length > 0 && {
       settings: Object.fromEntries(settings.map(({ name, values }) => [name, values[0]])) as SettingOverrides,
     }),

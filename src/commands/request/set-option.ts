@@ -12,7 +12,7 @@ const HINT = 'Example: patroni-chaos run leader-kill --set ttl=20,loop_wait=2,re
 
 /** Parses the values of `--set`. Each is `name=value`, or several with commas between them. @throws as parseMatrix */
 export function parseSet(items: readonly string[]): { dimensions: Dimension[]; further: FurtherSetting[] } {
-  const pairs = items.flatMap((item) => splitPairs(item.trimStart()));
+  const pairs = listSetPairs(items);
   const [others, further]: [string[], FurtherSetting[]] = [[], []];
   for (const pair of pairs) {
     const { name, text } = parsePair(pair);
@@ -23,6 +23,11 @@ export function parseSet(items: readonly string[]): { dimensions: Dimension[]; f
     else others.push(`${name}=${text}`);
   }
   return { dimensions: parseMatrix(others, HINT, FURTHER_NAMES), further };
+}
+
+/** Returns each `name=value` of `--set` by itself. */
+export function listSetPairs(items: readonly string[]): string[] {
+  return items.flatMap((item) => splitPairs(item.trimStart()));
 }
 
 function parsePair(pair: string): { name: string; text: string } {

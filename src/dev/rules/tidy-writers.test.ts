@@ -23,6 +23,7 @@ const OTHERS = {
     'infra/images/build-failure.ts',
     'infra/setup/daemon.ts',
     'run/stack/attach-stack.ts',
+    'run/stack/kept-cluster.ts',
     'run/stack/kept-stack.ts',
     'run/stack/stack-lease.ts',
     'scenario/faults/journal.ts',

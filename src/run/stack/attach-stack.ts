@@ -18,7 +18,14 @@ import { discover } from '../../targets/stack/discover.js';
 import { reachPorts } from '../../targets/stack/engine-tunnel.js';
 import { reconfigure } from '../config/reconfigure.js';
 import { readStoredConfig, restoreConfig } from '../config/restore-config.js';
-import { findKeptStack, hashTopology, locateKeptStack, type KeptStack } from './kept-stack.js';
+import {
+  findKeptStack,
+  hashTopology,
+  locateKeptStack,
+  restoreNodes,
+  storeNodes,
+  type KeptStack,
+} from './kept-stack.js';
 import { leaseStack } from './stack-lease.js';
 import type { StackRequest } from './stack-pool.js';
 import type { RunningStack, StartOptions } from './start-stack.js';
@@ -76,8 +83,8 @@ export async function attachStack(
 }
 
 /** Undoes what killed runs left on the stack of `up`, as the next run there would. */
-export async function healKeptStack(engine: Engine, log: Log): Promise<void> {
-  const kept = await reachKeptStack(engine, await findKeptStack(engine));
+export async function healKeptStack(engine: Engine, log: Log, name?: string): Promise<void> {
+  const kept = await reachKeptStack(engine, await findKeptStack(engine, name));
   const { signal } = new AbortController();
   const release = await leaseStack(kept.cluster.runId, runLabelOf(newRunOwner(false)), { signal, log });
   try {
@@ -90,12 +97,8 @@ export async function healKeptStack(engine: Engine, log: Log): Promise<void> {
 
 /** The same stack, with ports that this process reaches. */
 async function reachKeptStack(engine: Engine, kept: KeptStack): Promise<KeptStack> {
-  const nodes = await reachPorts(engine, { runId: kept.cluster.runId, nodes: listNodes(kept) });
-  return { ...kept, nodes: nodes.map((node) => ({ ...node, ports: Object.fromEntries(node.ports) })) };
-}
-
-function listNodes({ nodes }: KeptStack): StackNode[] {
-  return nodes.map((node) => ({ ...node, ports: new Map(Object.entries(node.ports)) }));
+  const nodes = await reachPorts(engine, { runId: kept.cluster.runId, nodes: restoreNodes(kept.nodes) });
+  return { ...kept, nodes: storeNodes(nodes) };
 }
 
 /** The dynamic configuration that a run has found. The file is there until that run has ended in order. */
@@ -112,7 +115,7 @@ async function restoreAfterKilledRun(kept: KeptStack): Promise<void> {
 
 /** The Patroni nodes of the first site. Another site has a configuration of its own. */
 function listMembers(kept: KeptStack): StackNode[] {
-  const members = patroniNodes({ nodes: listNodes(kept) });
+  const members = patroniNodes({ nodes: restoreNodes(kept.nodes) });
   return members.filter(({ site }) => site === members[0]?.site);
 }
 

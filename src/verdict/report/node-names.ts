@@ -1,4 +1,4 @@
-import { showNodesInData, type NodeNames } from '../../core/node-names.js';
+import { formatNodeNames, showNodesInData, type NodeNames } from '../../core/node-names.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../explain/run-result.js';
 
@@ -44,7 +44,6 @@ export function locateLog({ shownNames = {} }: Pick<RunResult, 'shownNames'>, no
 }
 
 /** Tells which node is which, for the files of a run that keep its own names. */
-export function describeNodeNames({ shownNames = {} }: RunResult): string | undefined {
-  const pairs = Object.entries(shownNames).map(([own, name]) => `${name} is ${own}`);
-  return pairs.length > 0 ? `In the log files and the history, ${pairs.join(', ')}.` : undefined;
+export function describeNodeNames({ shownNames }: RunResult): string | undefined {
+  return shownNames && `In the log files and the history, ${formatNodeNames(shownNames)}.`;
 }
