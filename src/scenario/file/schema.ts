@@ -183,6 +183,11 @@ const plainSchema = z.strictObject({
     .describe(
       'Its steps name the nodes as the test cluster does, and not by `stack.nodeNames`: written by the harness.',
     ),
+  testFunctions: z
+    .array(z.string())
+    .optional()
+    .meta({ readOnly: true })
+    .describe('The names of the functions that this test measured as clients: written by the library.'),
   ...builtInShape,
   filesSay: filesSaySchema,
 });
