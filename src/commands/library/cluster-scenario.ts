@@ -8,6 +8,7 @@ import type { Request } from '../request/request.js';
 import type { ClusterOptions } from './cluster.js';
 import { parseOptions, TEST_CLUSTER_OPTIONS } from './parse-options.js';
 import { resolveChoices } from '../request/choices.js';
+import { resolveNodeNames } from '../../scenario/file/node-names.js';
 
 const DEFAULT_EXPECT = { leader: 'any', writeOutage: 'any', lostWrites: { sync: 0, async: 'bounded' } } as const;
 /** Light, to leave the machine to the application. */
@@ -39,15 +40,27 @@ export async function clusterScenario(options: ClusterOptions): Promise<{ scenar
     { ...input, expect: { ...DEFAULT_EXPECT, ...expect } },
     { clients: request.stack.clients, hasRun: true },
   );
-  const choices = await resolveChoices(request.stack, { log: options.log, attach: request.execution.attach });
+  const { attach, attachTo } = request.execution;
+  // The files of `up` would take the place of a test's own stack, and the test would not notice.
+  const inherits = attach && !describesStack(options.stack);
+  const choices = await resolveChoices(request.stack, { log: options.log, attach: inherits, attachTo, isTest: true });
   // The test's code gets a URL, and node-postgres reads none with several hosts.
-  const forTest = choices.routes === undefined && { needsProxy: true };
+  const forTest = (attach === true || choices.routes === undefined) && { needsProxy: true };
   const scenario = await loadToRun(input, { ...choices, ...forTest, checksVersions: true });
   const testExpects = Object.entries(expect ?? {}).flatMap(([key, value]) => (acceptsAll(value) ? [] : key));
   if (request.stack.rtoMs !== undefined) testExpects.push('writeOutage');
   // Any of the steps to come may be a command.
   const stack = isolateByDefault(scenario.stack);
-  return { scenario: { ...scenario, stack, expect: expecting.scenario.expect, testExpects }, request };
+  const whole = { ...scenario, stack, expect: expecting.scenario.expect, testExpects };
+  const [unknownNode] = await resolveNodeNames(whole, { isTyped: true });
+  if (unknownNode)
+    throw new UsageError(`${unknownNode.path.join('.')}: ${unknownNode.message}`, { code: 'SCENARIO_INVALID' });
+  return { scenario: whole, request };
+}
+
+/** Whether a test's `stack` has more than the keys that are about its run. */
+function describesStack(stack: ClusterOptions['stack']): boolean {
+  return typeof stack === 'object' && Object.keys(stack).some((key) => key !== 'routes' && key !== 'firstLeader');
 }
 
 /** Such an expectation only lifts a default, so no doubt can turn it. */

@@ -85,7 +85,7 @@ export interface Measurement {
 export interface TestCluster extends Connections, AsyncDisposable {
   /** The further routes of `stack.routes`, by name. */
   readonly routes: Readonly<Record<string, Connections>>;
-  /** The superuser's URL for each Patroni node, by name. It bypasses all proxies. */
+  /** The superuser's URL for each Patroni node, by the name in your files. It bypasses all proxies. */
   readonly nodes: Readonly<Record<string, string>>;
   /** The run directory. It has the reports once the cluster is down. */
   readonly directory: string;

@@ -55,7 +55,7 @@ export interface TestClusterOptions {
   walToReplay?: string | undefined;
   /** Leave the stack running; `patroni-chaos down` removes it. Default: false. */
   keep?: boolean | undefined;
-  /** Use the stack that `patroni-chaos up` left running. Default: whether PATRONI_CHAOS_ATTACH is 1. */
+  /** Use the stack that `patroni-chaos up` left running. Default: whether PATRONI_CHAOS_ATTACH is 1, or its name. */
   attach?: boolean | undefined;
   /** Aborting it ends the run cleanly: faults are healed, the stack is taken down, the reports are written. */
   signal?: AbortSignal | undefined;

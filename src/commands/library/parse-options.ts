@@ -116,7 +116,7 @@ export function parseOptions(options: RunScenarioOptions, ownOptions: readonly s
     Array.isArray(allowFaults) && place !== undefined
       ? { allowFaultsOn: allowFaults }
       : { allowFaults: Boolean(allowFaults) };
-  const attach = place === undefined && isAttached(options) ? { attach: true } : {};
+  const attach = place === undefined && isAttached(options) ? { attach: true, ...nameAttached() } : {};
   const all = { ...choices, rtoMs, rpoMs, ...consent, ...attach, keep: options.keep };
   return sortOptions(all, nameTarget(partOf(TARGET, all)));
 }
@@ -140,8 +140,15 @@ export function parseMethodOptions<Shape extends z.ZodRawShape>(
 /** Whether a run on a test cluster uses the stack of `up`. @throws UsageError `OPTIONS_INVALID` */
 export function isAttached({ attach }: Pick<TestClusterOptions, 'attach'>): boolean {
   const given = process.env['PATRONI_CHAOS_ATTACH'] ?? '';
-  if (!['', '0', '1'].includes(given)) refuse([`PATRONI_CHAOS_ATTACH: expected 1 or 0, got ${given}`]);
-  return attach ?? given === '1';
+  const isAsked = given === '1' || 'attachTo' in nameAttached();
+  if (!isAsked && !['', '0'].includes(given))
+    refuse([`PATRONI_CHAOS_ATTACH: expected 1, 0 or the name of a cluster, got ${given}`]);
+  return attach ?? isAsked;
+}
+
+function nameAttached(): { attachTo?: string } {
+  const given = process.env['PATRONI_CHAOS_ATTACH'] ?? '';
+  return given.startsWith('patroni-chaos-') ? { attachTo: given } : {};
 }
 
 /** Returns the option of which `name` is a typo, or a longer form such as `rto_seconds`. */

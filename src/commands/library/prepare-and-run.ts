@@ -15,9 +15,10 @@ export function runRequest(
   options: CallOptions,
 ): Promise<RunOutcome> {
   const makeJob: JobFactory = async (place, userStack) => {
+    const { attach, attachTo } = request.execution;
     const awaitsCluster = request.target && !userStack;
     const choices = {
-      ...(await resolveChoices({ ...request.stack, userStack }, { ...options, attach: request.execution.attach })),
+      ...(await resolveChoices({ ...request.stack, userStack }, { ...options, attach, attachTo })),
       awaitsCluster,
       checksVersions: true,
     };

@@ -8,12 +8,12 @@ import { sweep } from '../../run/stack/prepare-engine.js';
 import type { Remains } from './reaper.js';
 
 /** The program of reaper.ts. It does at once what the next run would do, and writes the reports of the ended one. */
-async function reap(pid: number, { isAttached, directory }: Remains): Promise<void> {
+async function reap(pid: number, { isAttached, attachTo, directory }: Remains): Promise<void> {
   const look = (): Seen<null> =>
     isAlive({ pid, startTicks: 0 }) ? { done: false, saw: 'it runs' } : { done: true, value: null };
   await waitFor(look, { what: `the end of process ${pid}`, timeoutMs: timeout('answer') });
   const engine = await connectEngine();
-  await (isAttached ? healKeptStack(engine, log) : sweep(engine, log));
+  await (isAttached ? healKeptStack(engine, log, attachTo) : sweep(engine, log));
   if (directory === undefined) return;
   const { rewriteReports } = await import('../../run/output/rejudge.js');
   await rewriteReports(directory);

@@ -7,6 +7,7 @@ import { packageRoot } from '../../core/paths.js';
 export interface Remains {
   /** It uses the stack of `up`. */
   isAttached?: boolean | undefined;
+  attachTo?: string | undefined;
   /** The directory of its run, which has no reports yet. */
   directory?: string;
 }

@@ -66,7 +66,10 @@ export async function runJob(
     const createDirectory = (): RunDirectory => {
       const created = createRunDirectory(job.out, job.scenario.name, job.seed, wallNow());
       // On hosts, the guard heals.
-      if (ready.engine) reapers.push(startReaper({ isAttached: execution.attach, directory: created.path }));
+      if (ready.engine)
+        reapers.push(
+          startReaper({ isAttached: execution.attach, attachTo: execution.attachTo, directory: created.path }),
+        );
       return created;
     };
     const { result, events, directory, failure } = await executor.run({ ...job, createDirectory }, () => view);

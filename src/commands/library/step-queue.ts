@@ -17,6 +17,7 @@ import { YamlSource } from '../../core/yaml/source.js';
 import { versionIssues } from '../../scenario/file/checks/versions.js';
 import { withImpliedAddOns } from '../../scenario/file/implied-add-ons.js';
 import { stepVariant } from '../../scenario/file/step-variant.js';
+import { resolveStepNames, showNodesInIssues } from '../../scenario/file/node-names.js';
 
 interface Request {
   /** Called when it is the request's turn. Null: there is nothing to do. */
@@ -135,11 +136,18 @@ function nextStep(input: StepInput, scenario: Scenario, context: StackContext): 
   const { data, error } = schema.safeParse(source.value);
   const step = data?.steps[0];
   const problems = step
-    ? issuesOfNext(step, scenario, context)
+    ? resolveAndCheck(step, scenario, context)
     : explain(error?.issues ?? [], source, { schema, variantOf: stepVariant });
   if (step && problems.length === 0) return step;
   const lines = problems.map(({ message }) => `${JSON.stringify(input)}: ${message}`);
   throw new UsageError(lines.join('\n'), { code: 'STEP_INVALID' });
+}
+
+/** Gives the step our names of its nodes. The issues have the user's. */
+function resolveAndCheck(step: Step, scenario: Scenario, context: StackContext): Issue[] {
+  const { nodeNames } = scenario.stack;
+  const unknown = resolveStepNames(step, context.topology, nodeNames);
+  return unknown.length > 0 ? unknown : showNodesInIssues(issuesOfNext(step, scenario, context), nodeNames);
 }
 
 /** Why a step cannot come next. Expectations are left out, since later steps may still meet them. */
