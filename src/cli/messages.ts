@@ -9,6 +9,10 @@ export function measureStderr(): number {
   return Math.max(40, process.stderr.columns || Number(process.env['COLUMNS']) || 80);
 }
 
+export function terminalWidth(stream: NodeJS.WriteStream): number {
+  return stream.isTTY ? Math.max(40, Math.min(120, stream.columns)) : 80;
+}
+
 /**
  * Wraps the long lines of a message, and indents their continuations. Paths and commands stay whole, so that they can
  * be copied. So do indented lines, which are tables, commands or quotations. `indent` goes before every line.

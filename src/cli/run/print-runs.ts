@@ -4,7 +4,7 @@ import { shownPath } from '../../core/shown-path.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { JobOutcome } from '../../run/jobs/job.js';
 import { toLines, type Screen } from '../../verdict/report/document/terminal.js';
-import { isCore } from '../../verdict/report/run-index/promises.js';
+import { isCore } from '../../verdict/report/run-index/core-tag.js';
 import { isAcceptanceTest } from '../../verdict/report/run-index/subject.js';
 import { listServiceChecklists } from '../../verdict/report/service-checklist.js';
 import {

@@ -9,10 +9,11 @@ import {
   type LivePlan,
 } from '../../verdict/report/live.js';
 import type { RunView } from '../../run/jobs/job.js';
-import { fitMessage, measureStderr } from '../messages.js';
+import { fitMessage, measureStderr, terminalWidth } from '../messages.js';
+
+export { terminalWidth };
 
 const REDRAW_EVERY_MS = 200;
-const DEFAULT_WIDTH = 80;
 
 /** The view that is open on stderr. Its next redraw would erase a line that was written past it. */
 let openView: Pick<RunView, 'line'> | null = null;
@@ -79,10 +80,6 @@ export function pinBelowLines(stream: NodeJS.WriteStream, render: () => string):
       update.done();
     },
   };
-}
-
-export function terminalWidth(stream: NodeJS.WriteStream): number {
-  return stream.isTTY ? Math.max(40, Math.min(120, stream.columns)) : DEFAULT_WIDTH;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path';
 import { clip, paragraph } from '../../verdict/report/terminal/text.js';
-import { isCore } from '../../verdict/report/run-index/promises.js';
+import { isCore } from '../../verdict/report/run-index/core-tag.js';
 
 interface ListedScenario {
   name: string;

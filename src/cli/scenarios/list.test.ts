@@ -1,12 +1,21 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { listCommand, type CommandResult, type ListOptions, type ListedTopology } from './list.js';
+import { listCommand as list } from './list.js';
+import type { ListedTopology } from './list-details.js';
+import { readHeadings } from '../../scenario/file/headings.js';
 import { loadScenarios, scenarioFiles } from '../../scenario/file/find.js';
 import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
 
-const catalogue = loadScenarios();
-const list = (options?: ListOptions): Promise<CommandResult> => listCommand(options, catalogue);
-
 describe('list', () => {
+  it('reads the same headings as the whole files have', async () => {
+    const whole = (await loadScenarios()).map(({ scenario: { name, title, tags }, file }) => ({
+      name,
+      title,
+      tags,
+      file,
+    }));
+    expect(readHeadings()).toEqual(whole);
+  });
+
   it('begins with the core faults, and has one line with the whole title for each', async () => {
     const { exitCode, stdout } = await list();
     expect(exitCode).toBe(0);

@@ -1,8 +1,7 @@
 import { UsageError } from '../../core/errors.js';
-import { didYouMean } from '../../core/nearest.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { isInCatalogue, loadScenarios, scenarioNames } from './find.js';
-import { suggestScenarios } from './suggest.js';
+import { requireTag, suggestScenarios } from './suggest.js';
 import { matchesWord } from '../../core/glob.js';
 
 export interface Selection {
@@ -44,15 +43,6 @@ async function fromCatalogue(tag: string | undefined, directory: string): Promis
   if (tag === undefined) return entries.filter(isInCatalogue).map(({ name }) => name);
   requireTag(tag, entries);
   return entries.filter(({ tags }) => tags.includes(tag)).map(({ name }) => name);
-}
-
-/** @throws UsageError `TAG_UNKNOWN` if none of the scenarios has the tag. */
-export function requireTag(tag: string, scenarios: readonly { tags: readonly string[] }[]): void {
-  const known = [...new Set(scenarios.flatMap(({ tags }) => tags))].sort();
-  if (known.includes(tag)) return;
-  throw new UsageError(`expected a tag (${known.join(', ')}), got ${tag}${didYouMean(tag, known)}`, {
-    code: 'TAG_UNKNOWN',
-  });
 }
 
 /**

@@ -1,5 +1,6 @@
 import { didYouMean } from '../../core/nearest.js';
 import { scenarioFiles } from './files.js';
+import { UsageError } from '../../core/errors.js';
 
 /** For each drill of `audit` and `drill`, the built-in scenario with the same failure; null where there is none. */
 export const SCENARIO_BY_DRILL: ReadonlyMap<string, string | null> = new Map([
@@ -47,4 +48,13 @@ export function suggestDrills(name: string, drills: readonly string[]): string {
   return scenarioFiles().has(name)
     ? `: that is a scenario, which \`patroni-chaos run ${name}\` runs`
     : didYouMean(name, drills);
+}
+
+/** @throws UsageError `TAG_UNKNOWN` if none of the scenarios has the tag. */
+export function requireTag(tag: string, scenarios: readonly { tags: readonly string[] }[]): void {
+  const known = [...new Set(scenarios.flatMap(({ tags }) => tags))].sort();
+  if (known.includes(tag)) return;
+  throw new UsageError(`expected a tag (${known.join(', ')}), got ${tag}${didYouMean(tag, known)}`, {
+    code: 'TAG_UNKNOWN',
+  });
 }

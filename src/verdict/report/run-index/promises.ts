@@ -6,9 +6,7 @@ import type { Row } from './run-index.js';
 import type { Check, CheckVerdict } from '../../checks/result.js';
 import { findReadEnd, findRouteEnd } from '../../explain/outage-end.js';
 import { findEndlessWait, findLoadWorstCase } from '../../explain/load-outages.js';
-
-/** The tag of the four faults that assert every promise: failover time, read-only behaviour, one primary and rewind. */
-const CORE_TAG = 'core';
+import { isCore } from './core-tag.js';
 
 interface PromiseColumn {
   title: string;
@@ -59,10 +57,6 @@ const COLUMNS: readonly PromiseColumn[] = [
 
 const UNLIMITED = '·';
 const WORST_FIRST: readonly CheckVerdict[] = ['fail', 'inconclusive', 'pass'];
-
-export function isCore({ tags }: { tags: readonly string[] }): boolean {
-  return tags.includes(CORE_TAG);
-}
 
 /**
  * A row for each core fault and a column for each promise. It shows the runs' checks, and decides nothing itself.
