@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { createRequire } from 'node:module';
+import { setFlagsFromString } from 'node:v8';
 import { CommanderError } from 'commander';
 import { foldExitCodes } from './exit-code.js';
 import { formatJson } from './json-output.js';
@@ -25,8 +26,10 @@ for (const stream of [process.stdout, process.stderr]) {
 /** Most of a static audit's time goes into loading its modules, and `require` does that with a quarter less CPU. */
 function preloadAudit(): void {
   const isBuilt = import.meta.url.endsWith('.js');
-  if (isBuilt && process.argv[2] === 'audit' && process.argv.includes('--static') && process.features.require_module)
-    createRequire(import.meta.url)('./audit/audit.js');
+  if (!isBuilt || process.argv[2] !== 'audit' || !process.argv.includes('--static')) return;
+  // It ends before optimized code would pay for its compilation.
+  setFlagsFromString('--no-opt');
+  if (process.features.require_module) createRequire(import.meta.url)('./audit/audit.js');
 }
 
 async function main(): Promise<ExitCode> {
