@@ -50,10 +50,10 @@ export function shortenHelp(
 /** The commands of the main help, each with a summary that fits one line. */
 const EVERYDAY = {
   run: 'start a test cluster, break it, and write a report',
-  list: 'list the scenarios, beginning with the ten to try first',
   campaign: 'repeat a scenario, report the timings, and compare settings',
   audit: 'try a dozen failures on a copy of your cluster, and prove each fix',
   drill: 'try those failures on your own cluster, with your consent',
+  list: 'list the scenarios, beginning with the ten to try first',
   up: 'start a test cluster and leave it running, or show those that run',
   down: 'remove the test clusters that were left running',
   setup: 'prepare this machine: engine, Compose, images',
