@@ -45,7 +45,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
       )
       .option(
         '--matrix <setting=a,b...>',
-        'compare your files (config=now.yml,new.yml), a setting (ttl=30,40), profile, replication, topology, patroni=3.3.5,4.1.5 or postgresql',
+        'compare your files (config=now.yml,new.yml), a setting (ttl=30,40), data=100MB,1GB, background=100,500, profile, replication, topology, patroni=3.3.5,4.1.5 or postgresql',
       )
       .option('--baseline <file>', 'compare with a stored campaign; exit with 1 on a regression')
       .option('--max-regression <length|percent>', 'how much longer writes may be down (default: 10%, at least 500ms)')

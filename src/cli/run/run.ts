@@ -141,7 +141,7 @@ async function suggestUp(
   const needed = file === fileOfScenario(scenario.name) ? scenario.name : shownPath(file);
   const { config, stack, set, profile, replication, suite, versions, patroniSource, data, extension, locale } = options;
   const chosen = { config, stack, set, profile, replication, suite, versions, patroniSource, extension, locale };
-  return `\nThis command starts the cluster that it needs:\n  patroni-chaos up ${formatStackOptions({ ...chosen, data: [data ?? []].flat(), for: needed })}\n`;
+  return `\nThis command starts the cluster that it needs:\n  patroni-chaos up ${formatStackOptions({ ...chosen, data: data ? [data].flat() : [], for: needed })}\n`;
 }
 
 /** An engine that has gone away must not hide the verdict. */

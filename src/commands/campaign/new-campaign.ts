@@ -24,6 +24,8 @@ export function newCampaign(
 ): Campaign {
   const scenario = maskScenario(original);
   const { file, project, replication } = scenario.stack;
+  // The first configuration may be the one without a load.
+  const background = cells.map((cell) => cell.scenario.stack.background).find(Boolean);
   const clientNames = clientsOf(scenario.clients).map(({ name }) => name);
   return {
     kind: 'campaign',
@@ -33,7 +35,7 @@ export function newCampaign(
     profile: [...new Set(cells.map((cell) => cell.scenario.stack.profile))].join(', '),
     ...(replication && cells.every((cell) => cell.scenario.stack.replication === replication) && { replication }),
     ...packagesOfRun(scenario.stack),
-    ...dataOptionsOf(scenario.stack),
+    ...dataOptionsOf({ ...scenario.stack, background }, Object.keys(matrixAsText(dimensions))),
     ...(file === undefined ? {} : { stackFile: file }),
     ...(scenario.userOptions && { userOptions: scenario.userOptions }),
     ...(project ? { projectOptions: project.options } : {}),

@@ -1,6 +1,7 @@
 import { findFurtherPath } from '../../cluster/components/patroni/further-settings.js';
 import { SETTINGS, HAPROXY_TIME, type Setting } from '../../cluster/components/settings-table.js';
 import { SETTING_NAMES, settingLabel, settingsSchema, type SettingName } from '../../cluster/components/settings.js';
+import { backgroundSchema } from '../../cluster/topology/add-ons/data.js';
 import { describeOrigins, parseOrigin, PROGRAMS } from '../../cluster/topology/origins.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { UsageError } from '../../core/errors.js';
@@ -11,8 +12,12 @@ import { parseDuration } from '../../core/units.js';
 /** The programs whose releases `--matrix` compares. */
 export const MATRIX_PROGRAMS = ['patroni', 'postgresql'] as const;
 
+/** The size and the load of the database. Either may be `none`. */
+const DATA_NAMES = ['data', 'background'] as const;
+const NONE = 'none';
+
 /** What `--matrix` takes beside settings. Each chooses many of them at once, as the option of its name does. */
-const WHOLE_NAMES = ['stack', 'profile', 'replication', 'topology', ...MATRIX_PROGRAMS] as const;
+const WHOLE_NAMES = ['stack', 'profile', 'replication', 'topology', ...MATRIX_PROGRAMS, ...DATA_NAMES] as const;
 type WholeName = (typeof WHOLE_NAMES)[number];
 
 /** A value for each of those that a matrix has. */
@@ -34,8 +39,10 @@ export function isWhole({ name }: { name: string }): boolean {
 
 /** The choices of a command, with those of a cell. @throws UsageError `MATRIX_INVALID` if both choose a release. */
 export function applyConfiguration(choices: Choices, configuration: Configuration, flag = '--matrix'): Choices {
-  const { patroni: _patroni, postgresql: _postgresql, ...options } = configuration;
+  const { patroni: _patroni, postgresql: _postgresql, data, background, ...options } = configuration;
   const applied = { ...choices, ...(options as Choices) };
+  if (data !== undefined) applied.data = data !== NONE && String(data);
+  if (background !== undefined) applied.background = parseBackground(String(background));
   for (const program of MATRIX_PROGRAMS.filter((name) => name in configuration)) {
     const isCheckout = program === 'patroni' && choices.patroniSource !== undefined;
     if (isCheckout || choices.versions?.[program] !== undefined) {
@@ -47,6 +54,12 @@ export function applyConfiguration(choices: Choices, configuration: Configuratio
     applied.checksVersions = true;
   }
   return applied;
+}
+
+/** Reads a rate as `--background` takes it, or false for no load. Undefined for any other text. */
+function parseBackground(text: string): Choices['background'] {
+  if (text === NONE || text === '0') return false;
+  return backgroundSchema.shape.rate.safeParse(parseLiteral(text)).data;
 }
 
 /** A setting of `--matrix` with its values in the given order. */
@@ -137,6 +150,8 @@ function parseWhole(name: WholeName, texts: string[], addProblem: (problem: stri
     if (text === '') addProblem(`${name}=: expected a value, got nothing`);
     else if (name === 'replication' && !modes.includes(text))
       addProblem(`replication=${text}: expected ${modes.join(', ')}, got ${text}${didYouMean(text, modes)}`);
+    else if (name === 'background' && parseBackground(text) === undefined)
+      addProblem(`background=${text}: expected transactions a second (200), max or ${NONE}, got ${text}`);
     else if (PROGRAMS.includes(name) && parseOrigin(name, text) === undefined)
       addProblem(`${name}=${text}: expected ${describeOrigins(name)}, got ${text}`);
   }

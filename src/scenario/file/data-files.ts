@@ -12,8 +12,9 @@ import { parseScript, type DataKeys } from './data.js';
 
 /** What a command may choose in the place of those keys. */
 export interface DataChoices {
-  data?: string | readonly string[] | undefined;
-  background?: Background['rate'] | undefined;
+  /** False, here and in `background`: none, whatever the stack has. */
+  data?: string | readonly string[] | false | undefined;
+  background?: Background['rate'] | false | undefined;
   backgroundClients?: number | undefined;
   backgroundScript?: readonly string[] | undefined;
   walToReplay?: string | undefined;
@@ -36,7 +37,7 @@ export function withDataChoices<T extends DataKeys>(stack: T, choices: DataChoic
   const load = Object.entries({ rate, clients, scripts }).filter(([, value]) => value !== undefined);
   const written = {
     ...(data !== undefined && { data }),
-    ...(load.length > 0 && { background: { ...stack.background, ...Object.fromEntries(load) } }),
+    ...(rate !== false && load.length > 0 && { background: { ...stack.background, ...Object.fromEntries(load) } }),
     ...(walToReplay !== undefined && { walToReplay }),
     ...(choices.extension && { extensions: [...new Set([...(stack.extensions ?? []), ...choices.extension])] }),
     ...(choices.locale && { locales: [...new Set([...(stack.locales ?? []), ...choices.locale])] }),
@@ -49,7 +50,9 @@ export function withDataChoices<T extends DataKeys>(stack: T, choices: DataChoic
   const resolved = withDataPaths(chosen.data, '.');
   const [issue] = dataIssues(resolved);
   if (issue) throw new UsageError(issue.message, { code: 'DATA_INVALID' });
-  return { ...stack, ...resolved };
+  const merged = { ...stack, ...resolved };
+  if (rate === false) delete merged.background;
+  return merged;
 }
 
 /** The stack with absolute paths, so that a run's copy of it finds the files too. */

@@ -28,14 +28,14 @@ export function dataFilesOf({ data, background }: DataKeys): string[] {
   return [...(data || []).filter((source) => parseSize(source) === null), ...scripts.map(({ name }) => name)];
 }
 
-/** The options of a command that give these keys; no field for a stack without them. */
-export function dataOptionsOf(stack: DataKeys): { dataOptions?: string } {
+/** The options of a command that give these keys, but for those that a matrix varies; no field without any. */
+export function dataOptionsOf(stack: DataKeys, varied: readonly string[] = []): { dataOptions?: string } {
   const { data, background, walToReplay, extensions = [], locales = [] } = stack;
-  const words = (data || []).flatMap((source) => ['--data', source]);
+  const words = varied.includes('data') ? [] : (data || []).flatMap((source) => ['--data', source]);
   if (background) {
     const { rate, clients, scripts } = background;
     const usual = backgroundSchema.parse({});
-    words.push('--background', String(rate));
+    if (!varied.includes('background')) words.push('--background', String(rate));
     if (clients !== usual.clients) words.push('--background-clients', String(clients));
     if (scripts.join() !== usual.scripts.join()) words.push(...scripts.flatMap((one) => ['--background-script', one]));
   }
