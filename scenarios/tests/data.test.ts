@@ -13,6 +13,7 @@ import { execute } from '../../src/infra/docker/exec.js';
 import { ask } from '../../src/run/data/database.js';
 import { loadData, primaryOf } from '../../src/run/data/load-data.js';
 import { containerIdOf } from '../../src/infra/remote/docker.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { leftBy } from './support/engine.js';
 
@@ -106,6 +107,7 @@ it('loads once for a campaign, and gives each round the same WAL to replay', asy
   const rounds = (JSON.parse(stdout) as CampaignResult).cells[0]?.rounds ?? [];
   expect(rounds).toHaveLength(2);
   for (const { data } of rounds) {
+    expect(data?.amcheck).toEqual([expect.not.objectContaining({ unchecked: expect.anything() as unknown })]);
     expect((data?.walToReplayBytes ?? 0) / MB).toBeCloseTo(20, -1);
     expect((data?.work.find(({ kind }) => kind === 'crash-recovery')?.bytes ?? 0) / MB).toBeCloseTo(20, -1);
   }
@@ -118,5 +120,39 @@ it('injects no fault when a script of the background load fails', async () => {
   expect(stderr).toMatch(/the background load failed: .*bad\.sql .*relation "nothing" does not exist/);
   expect(stderr).not.toMatch(/phase +faults/);
   expect(exitCode).toBe(64);
+  expect(await leftBy(child.pid)).toEqual([]);
+});
+
+file(
+  'cold.sql',
+  `CREATE TABLE orders AS SELECT generate_series(1, 5000) AS id;
+CREATE TABLE parts AS SELECT generate_series(1, 100) AS id; CREATE INDEX parts_id ON parts (id);
+CREATE TABLE others AS SELECT generate_series(101, 200) AS id; CREATE INDEX others_id ON others (id);`,
+);
+/** A page that fails its checksum, and an index with sound pages that belong to another table. */
+const damaging = file(
+  'damage.yaml',
+  `name: planted-damage
+title: A replica crashes with damaged files
+stack: { topology: minimal, data: cold.sql }
+load: { writesPerSecond: 20, readsPerSecond: 10 }
+steps:
+  - id: planted
+    target: any-replica
+    exec: |
+      path() { echo "$PGDATA/$(psql -At app -c "SELECT pg_relation_filepath('$1')")"; }
+      printf damage | dd of="$(path orders)" bs=1 seek=12000 conv=notrunc
+      cp "$(path others_id)" "$(path parts_id)"
+  - { fault: process, target: { step: planted }, process: postmaster, signal: kill, hold: until-recovered }
+expect: { leader: stays, writeOutage: any }`,
+);
+
+it('fails a run whose crashed node is damaged, and names the relations', async () => {
+  const child = startCli(['run', damaging, '--out', REPORTS, '--json']);
+  const { exitCode, stdout, stderr } = await child;
+  expect(exitCode, stderr).toBe(1);
+  const { checks, data } = JSON.parse(stdout) as RunResult;
+  expect(checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name)).toEqual(['amcheck']);
+  expect(data?.amcheck).toMatchObject([{ damaged: [{ relation: 'public.orders' }, { relation: 'public.parts_id' }] }]);
   expect(await leftBy(child.pid)).toEqual([]);
 });

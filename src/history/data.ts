@@ -33,7 +33,25 @@ export interface RecoveryLog extends Base {
   line: string;
 }
 
-export type DataEvent = DataProgress | Database | BackgroundLoad | RecoveryLog;
+/** What amcheck has found on a node that crashed or was rewound. */
+export interface AmcheckResult {
+  node: string;
+  /** How many were checked, in all databases. */
+  tables: number;
+  indexes: number;
+  /** The first few relations with damage. */
+  damaged: { database: string; relation: string; message: string }[];
+  /** Why the check is missing or incomplete. */
+  unchecked?: string;
+  /** The node did not answer the final read. */
+  isDown?: true;
+}
+
+export interface Amcheck extends Base, AmcheckResult {
+  kind: 'amcheck';
+}
+
+export type DataEvent = DataProgress | Database | BackgroundLoad | RecoveryLog | Amcheck;
 
 /** Lines of PostgreSQL, pg_controldata, Patroni, and `--progress` of pg_rewind and pg_basebackup. */
 const RECOVERY_LINES = {

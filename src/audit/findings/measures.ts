@@ -76,7 +76,7 @@ const TOPICS: readonly Topic[] = [
 const INVARIANTS: Topic = {
   kind: 'failed-check',
   checks: ['unexpected-writes', 'duplicated-writes', 'convergence'],
-  more: ['answers', 'two-holders', 'archive', 'archiving', 'subscriber', 'clients'],
+  more: ['answers', 'two-holders', 'amcheck', 'archive', 'archiving', 'subscriber', 'clients'],
   read: read.noFailedCheck,
 };
 

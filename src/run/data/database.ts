@@ -24,13 +24,23 @@ export async function ask<Row extends object>(
   signal: AbortSignal,
 ): Promise<Row[]> {
   if (!target) throw new Error('no such node');
-  const limits = { connectTimeoutMs: timeout('engineAnswer'), statementTimeoutMs: timeout('dataPerGigabyte') };
+  return withSession(target, signal, (session) => session.query<Row>({ text, values: [] }));
+}
+
+/** Calls `use` with such a session, and drops it afterwards. */
+export async function withSession<T>(
+  target: SessionTarget,
+  signal: AbortSignal,
+  use: (session: Session) => Promise<T>,
+  statementTimeoutMs = timeout('dataPerGigabyte'),
+): Promise<T> {
+  const limits = { connectTimeoutMs: timeout('engineAnswer'), statementTimeoutMs };
   const session = await Session.open({ ...target, ...limits }, signal);
   const drop = (): void => session.drop();
   signal.addEventListener('abort', drop);
   try {
     signal.throwIfAborted();
-    return await session.query<Row>({ text, values: [] });
+    return await use(session);
   } finally {
     signal.removeEventListener('abort', drop);
     drop();

@@ -9,6 +9,8 @@ import { findDefinition, hasTag } from './index.js';
 import { listTwinDoubts } from './files-say.js';
 import { CONTAINER_REMOVED } from '../../core/removal.js';
 import { describeSuspensions } from '../measure/harness/suspensions.js';
+import { describeLightLoad } from '../measure/rejoin/background-rate.js';
+import { measureBackground } from '../measure/rejoin/data.js';
 import { isSeenHarm } from './verdict.js';
 
 /** All that speaks against taking a finding for the cluster's own doing. verdict.ts weighs it. */
@@ -21,7 +23,8 @@ export function listDoubts(definition: CheckDefinition, finding: Finding, analys
   if (suspensions.length > 0 && finding.verdict !== 'fail' && hasTag(definition.name, 'speed'))
     return [{ kind: 'load', reason: describeSuspensions(suspensions) }];
   const ofTwin = listTwinDoubts(definition.name, finding, analysis);
-  const unseen = findUnseen(definition, finding, analysis);
+  const light = findLightLoad(definition, finding, analysis);
+  const unseen = [...light, ...findUnseen(definition, finding, analysis)];
   if (finding.verdict === 'pass' && (finding.doubts ?? []).length + unseen.length + ofTwin.length === 0) return [];
   const isOpenToLoad = typeof canExplain === 'function' ? canExplain(analysis) : canExplain;
   // What no slow machine can explain, a longer wait would not have changed.
@@ -42,8 +45,16 @@ export function listDoubts(definition: CheckDefinition, finding: Finding, analys
   if (needsFaults && lapsedOf(analysis).length > 0)
     return [...own, { kind: 'lapse', reason: 'a fault ended before its heal' }];
 
-  const load = isOpenToLoad ? findLoadDoubt(definition, finding, analysis) : null;
+  // A load that is too much for the machine keeps it busy, so a repeat would measure no better.
+  const load = isOpenToLoad && light.length === 0 ? findLoadDoubt(definition, finding, analysis) : null;
   return load ? [...own, load] : own;
+}
+
+/** A limit that was met under less than half of the requested load may be missed under all of it. */
+function findLightLoad({ name }: CheckDefinition, { verdict, expected }: Finding, analysis: Analysis): Doubt[] {
+  if (verdict !== 'pass' || expected === 'any' || !hasTag(name, 'speed', 'objective')) return [];
+  const reason = describeLightLoad(measureBackground(analysis));
+  return reason === undefined ? [] : [{ kind: 'measurement', reason }];
 }
 
 /** What a pass lacks of its `needs`. A violation that was seen stands, however blind an observer was. */

@@ -1,5 +1,6 @@
 import type { LimitRule } from './limits/limit.js';
 import type { Check } from './result.js';
+import { amcheck } from './kinds/amcheck.js';
 import { answers } from './kinds/answers.js';
 import { assertions } from './kinds/assertions.js';
 import { baseline } from './kinds/baseline.js';
@@ -72,6 +73,7 @@ export const CHECKS = [
   steps,
   duplicatedWrites,
   unexpectedWrites,
+  amcheck,
   subscriber,
   archive,
   archiving,

@@ -7,8 +7,8 @@ export type Verdict = CheckVerdict | 'skipped' | 'error';
 /** Something other than the cluster that may have caused what a check found. */
 export interface Doubt {
   /**
-   * `lapse`: a fault ended before its heal. `measurement`: an observer was blind, or the harness was late.
-   * `configuration`: the test cluster lacks a part of the user's.
+   * `lapse`: a fault ended before its heal. `measurement`: an observer was blind, the harness was late, or
+   * the user's load was too light. `configuration`: the test cluster lacks a part of the user's.
    */
   kind: 'load' | 'measurement' | 'lapse' | 'interruption' | 'abort' | 'configuration';
   reason: string;

@@ -2,6 +2,7 @@ import { Comparison } from '../../core/comparison.js';
 import { tellingCheck } from '../checks/verdict.js';
 import { findCheck } from '../checks/index.js';
 import { formatDuration, plural } from '../../core/units.js';
+import { hasData } from '../../scenario/file/data.js';
 import type { Analysis } from '../measure/analysis.js';
 import { endedUnread, neverBegan } from '../measure/events/facts.js';
 import { sawLeaderKey } from '../measure/failover/leader.js';
@@ -142,7 +143,7 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     describeHarmlessCut(analysis.harmlessCut),
     stalled?.text,
     held && describeHeldShutdown(held),
-    describeSlowWork(analysis),
+    hasData(analysis.scenario.stack) ? { usual: describeSlowWork(analysis) } : describeSlowWork(analysis),
     describeAwaitedRewind(analysis),
     { usual: describeClients(analysis.clients) },
     ...analysis.hungPools.map((pool) => pool !== stalled && pool.text),
@@ -180,10 +181,10 @@ function listFailedRegardless(checks: readonly Check[]): string {
   return failed.length === 0 ? '' : `${plural(failed.length, 'check')} failed regardless: ${formatList(failed)}.`;
 }
 
-function describeLoweredLoad({ facts: { start, loweredLoad } }: Analysis): string {
+function describeLoweredLoad({ facts: { start, loweredLoad }, scenario }: Analysis): string {
   if (!start || !loweredLoad) return '';
   const rates = `from ${start.load.writesPerSecond} to ${loweredLoad.writesPerSecond} writes/s`;
-  return `The load was lowered ${rates} to suit this machine.`;
+  return `${scenario.stack.background ? 'The test writes were' : 'The load was'} lowered ${rates} to suit this machine.`;
 }
 
 function describeReadOutage(analysis: Analysis): string {

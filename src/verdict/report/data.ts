@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { formatBackgroundRate } from '../measure/rejoin/background-rate.js';
 import type { DataResult } from '../measure/rejoin/data.js';
 import { formatBytes } from '../../core/units.js';
 import { WORK_LABELS } from '../model/recovery-work.js';
@@ -23,17 +24,11 @@ function describeData({ data }: WithData): string {
   );
 }
 
-function describeBackground({
-  perSecond,
-  rate,
-  clients,
-  scripts,
-  ends,
-}: NonNullable<DataResult['background']>): string {
-  const asked = rate === 'max' ? '' : ` of ${rate}`;
+function describeBackground(background: NonNullable<DataResult['background']>): string {
+  const { clients, scripts, ends } = background;
   const names = scripts.map((script) => basename(script)).join(', ');
   const broken = ends.length === 0 ? '' : `, interrupted ${ends.length === 1 ? 'once' : `${ends.length} times`}`;
-  const reached = `${perSecond?.toFixed(0) ?? '?'}${asked} transactions/s`;
+  const reached = formatBackgroundRate(background);
   return ` Background: ${reached}, ${formatCount(clients, 'client')}, ${names}${broken}.`;
 }
 

@@ -8,6 +8,7 @@ import { formatBytes } from '../../core/units.js';
 import { describeStep } from '../../history/step-stage.js';
 import { describeClientEvent } from './clients.js';
 import { describePlacement } from './placement.js';
+import { describeAmcheck } from '../measure/rejoin/amcheck.js';
 import { describeFault } from '../measure/describe-fault.js';
 import { describeArchiver } from '../measure/writes/archive.js';
 
@@ -129,6 +130,7 @@ export function describeEvent(event: HistoryEvent): string {
         `made by one initdb or more: ${[...new Set(Object.values(event.systems))].join(', ')}, slots ` +
         event.slots.map(({ name }) => name).join(', ')
       );
+    case 'amcheck':
     case 'data-progress':
     case 'database':
     case 'background':
@@ -214,6 +216,8 @@ function by({ route }: { route?: string }): string {
 
 function describeDataEvent(event: DataEvent): string {
   switch (event.kind) {
+    case 'amcheck':
+      return `amcheck: ${describeAmcheck(event)}`;
     case 'data-progress':
       return event.text;
     case 'database':

@@ -106,6 +106,12 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     when: (analysis) => findTwinTimeline(analysis)?.isProven === true,
   },
   {
+    text: 'To replace the damaged copy, {do:reinit}.',
+    checks: ['amcheck'],
+    when: ({ facts, leadership: { after } }) =>
+      after !== null && facts.amchecks.every(({ node, damaged }) => node !== after || damaged.length === 0),
+  },
+  {
     text: ASK_FOR_PRIMARY,
     checks: ['clients'],
     when: ({ clients }) => clients.some(({ service, cause }) => service && cause?.kind === 'read-only'),

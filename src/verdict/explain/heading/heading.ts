@@ -2,6 +2,7 @@ import { describeCutOff } from '../../../history/cluster-state.js';
 import { formatList } from '../../../core/words.js';
 import type { CheckName } from '../../checks/index.js';
 import type { ClientOutcome } from '../../measure/routes/clients.js';
+import { describeLightLoad } from '../../measure/rejoin/background-rate.js';
 import type { RunResult } from '../run-result.js';
 import { tellingCheck } from '../../checks/verdict.js';
 import { firstLine } from '../../../core/errors.js';
@@ -78,8 +79,10 @@ function describeLeftOut({ verdict, accepted = [] }: RunResult): string | false 
   return verdict === 'pass' && names.length > 0 && `Measured without ${formatList(names)}.`;
 }
 
-function describeDoubt({ verdict, checks, questions = [], harness }: RunResult): string | false {
+function describeDoubt({ verdict, checks, questions = [], harness, data }: RunResult): string | false {
   if (verdict !== 'inconclusive') return false;
+  const light = describeLightLoad(data?.background);
+  if (light !== undefined) return `There is no verdict, because ${light}.`;
   const isLoadUnknown = harness.machine?.unknownMs !== undefined && harness.machine.spells.length === 0;
   if (!isLoadUnknown && checks.some(isExplainedByMachine)) return 'The machine was too busy for a verdict.';
   if (questions.length === 0) return 'This run cannot give a verdict.';

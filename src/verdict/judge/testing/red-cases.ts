@@ -2,6 +2,7 @@ import type { Scenario } from '../../../scenario/file/schema.js';
 import type { CheckVerdict } from '../../checks/result.js';
 import { leaderKill } from './cases.js';
 import { type HistoryBuilder } from './history.js';
+import { AMCHECK } from './red-amcheck.js';
 import { ANSWERS } from './red-answers.js';
 import { LEFTOVERS } from './red-leftovers.js';
 import { ROUTES } from './red-routes.js';
@@ -58,6 +59,7 @@ const ORDINARY: Record<string, RedCase[]> = {
   routes: ROUTES,
   clients: CLIENTS,
   'two-holders': TWO_HOLDERS,
+  amcheck: AMCHECK,
   archive: ARCHIVE,
   archiving: ARCHIVING,
   'watchdog-resets': WATCHDOG_RESETS,

@@ -40,7 +40,7 @@ import { filtered } from '../../../core/filtered.js';
 import { Streaks, type Streak } from '../writes/streaks.js';
 import type { Interval } from '../../../core/interval.js';
 import type { SiteState } from '../../../history/site.js';
-import type { BackgroundLoad, Database, RecoveryLog } from '../../../history/data.js';
+import type { Amcheck, BackgroundLoad, Database, RecoveryLog } from '../../../history/data.js';
 import type { ArchiverRead } from '../../../history/cluster-state.js';
 import type { ArchiveRestore } from '../../../history/archive-restore.js';
 import type { StepStage } from '../../../history/step-stage.js';
@@ -104,6 +104,7 @@ export interface Facts {
   recoveryLogs: RecoveryLog[];
   databases: Database[];
   background: BackgroundLoad[];
+  amchecks: Amcheck[];
   faults: FaultStage[];
   steps: StepStage[];
   gaps: Gap[];
@@ -271,6 +272,7 @@ export function indexFacts(history: readonly HistoryEvent[], fallbackLoad: Load)
     recoveryLogs: before(kinds.of('recovery-log')),
     databases: kinds.of('database'),
     background: kinds.of('background'),
+    amchecks: kinds.of('amcheck'),
     faults: kinds.of('fault'),
     gaps: kinds.of('gap'),
     loopDelays: kinds.of('loop-delay'),

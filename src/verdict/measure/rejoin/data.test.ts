@@ -75,7 +75,7 @@ it('states the sizes and the work in every format, and what still flatters', () 
   const marked = [renderHtml(result, events, options), renderMarkdown(result, events), renderJUnit([result])];
   for (const report of [...marked, renderSummary(result, events, options)]) {
     expect(report).toMatch(/Database 1\.0 GB, WAL rate \d+ kB\/s, WAL to replay 32\.\d MB/);
-    expect(report).toMatch(/The crash recovery took 20\.0\ss for 2\.0\sGB/);
+    expect(report).toMatch(/2\.0\sGB in 20\.0\ss, 102\.4\sMB\/s/);
   }
   expect(marked.join()).not.toContain('<i>.sql');
   const names = result.conditions.map(({ name }) => name);

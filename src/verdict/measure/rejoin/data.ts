@@ -1,7 +1,7 @@
 import { formatDuration, formatBytes } from '../../../core/units.js';
 import type { Background } from '../../../cluster/topology/add-ons/data.js';
+import type { AmcheckResult } from '../../../history/data.js';
 import type { Analysis } from '../analysis.js';
-import type { Facts } from '../events/facts.js';
 import { lsnBytes } from '../../../core/lsn.js';
 import { overlapMs } from '../../../core/interval.js';
 import { isDueToData, recoveryWorkOf } from './recovery-work.js';
@@ -18,6 +18,8 @@ export interface DataResult {
   /** `perSecond`: what pgbench reached before the first fault. `ends`: why it had to start again, each time. */
   background?: Background & { perSecond: number | null; ends: string[] };
   work: RecoveryWork[];
+  /** One for each node that crashed or was rewound. Absent if none was to be checked. */
+  amcheck?: AmcheckResult[];
 }
 
 /** No field for a run whose database was not measured. */
@@ -33,22 +35,29 @@ export function dataIn({ facts, scenario }: Pick<Analysis, 'facts' | 'scenario'>
   };
   const written = walSince(first?.lsn);
   const seconds = ((last?.t ?? 0) - (first?.t ?? 0)) / 1000;
-  const { background } = scenario.stack;
+  const background = measureBackground({ facts, scenario });
+  const amcheck = facts.amchecks.map(({ id: _id, kind: _kind, t: _t, unc: _unc, src: _src, ...result }) => result);
   return {
     data: {
       databaseBytes: database.bytes,
       walBytesPerSecond: written === null || seconds === 0 ? null : Math.round(written / seconds),
       walToReplayBytes: walSince(database.redoLsn),
       maxWalSize: database.maxWalSize,
-      ...(background && { background: { ...background, ...backgroundUntil(facts, untilMs) } }),
+      ...(background && { background }),
       work: recoveryWorkOf(facts),
+      ...(amcheck.length > 0 && { amcheck }),
     },
   };
 }
 
-function backgroundUntil({ background }: Facts, untilMs: number): { perSecond: number | null; ends: string[] } {
+/** The user's load with the rate that it reached before the first fault; undefined for a run without one. */
+export function measureBackground({ facts, scenario }: Pick<Analysis, 'facts' | 'scenario'>): DataResult['background'] {
+  if (!scenario.stack.background) return undefined;
+  const { background, firstFaultMs, load } = facts;
+  const untilMs = firstFaultMs ?? load.toMs;
   const rates = background.filter(({ t }) => t <= untilMs).flatMap(({ perSecond }) => perSecond ?? []);
   return {
+    ...scenario.stack.background,
     perSecond: rates.length === 0 ? null : rates.reduce((sum, rate) => sum + rate) / rates.length,
     ends: background.flatMap(({ ended }) => ended ?? []),
   };

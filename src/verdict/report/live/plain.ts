@@ -83,6 +83,7 @@ function lineOf(event: HistoryEvent): [string, string] | null {
       return ['gap', describeEvent(event)];
     case 'waited':
       return ['wait', describeEvent(event)];
+    case 'amcheck':
     case 'archiver-read':
     case 'archive-restore':
     case 'final-read':

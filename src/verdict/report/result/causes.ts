@@ -6,6 +6,7 @@ import { isDoubt, tellingCheck } from '../../checks/verdict.js';
 import { decisionsExcerpt, describeSettingsOfCause } from '../decisions.js';
 import { describeTimeSpent, formatTimeSpent } from '../../explain/cause/time-spent.js';
 import { formatDuration } from '../../../core/units.js';
+import { isFarBelowRequest } from '../../measure/rejoin/background-rate.js';
 import type { Row } from '../document/model.js';
 import { clip } from '../terminal/text.js';
 import { describeMistake, listFixRows } from './fixes.js';
@@ -20,6 +21,9 @@ import { isExplainedByMachine } from '../../checks/turning-doubts.js';
 const SHOWN_LINES = 3;
 const LONGEST_LINE = 200;
 
+export const FOR_LIGHT_LOAD =
+  'A verdict needs half of the requested load. Lower `--background`, raise `--background-clients`, or use a faster machine.';
+
 /** Why the run is undecided, unless a question says that. */
 export function listDoubtRows(result: RunResult): Row[] {
   const { verdict, checks, questions, causes } = result;
@@ -29,6 +33,9 @@ export function listDoubtRows(result: RunResult): Row[] {
   const open = checks.filter((check) => isDoubt(check) && !isAsked(check));
   const check = tellingCheck(verdict, open);
   if (!check) return questions ? [] : [label('Reason', result.cause)];
+  // The heading has this reason.
+  if (check.found?.verdict === 'pass' && result.data?.background && isFarBelowRequest(result.data.background))
+    return [label('Next', FOR_LIGHT_LOAD)];
   // The row has what the check found.
   const reason = check.found?.verdict === 'fail' ? check.doubts?.[0]?.reason : check.reason;
   const wasAborted = checks.some(({ doubts = [] }) => doubts.some(({ kind }) => kind === 'abort'));

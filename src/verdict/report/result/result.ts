@@ -9,10 +9,11 @@ import { painter } from '../terminal/checks.js';
 import { colorsFor, oneLine, wrap } from '../terminal/text.js';
 import { listCauseRows, listDoubtRows, listFixes, listLogRows } from './causes.js';
 import type { ResultContext } from './context.js';
+import { listDataRows, nameTestLoad } from './data-rows.js';
 import { announceQuestions, listNextSteps, listQuestionRows } from './fixes.js';
 import { hasOnlyCause, writeHeadline } from '../../explain/heading/heading.js';
 import { command, copyable, inReport, label, linkManual, onScreen } from './lines.js';
-import { listMeasurements, listProven } from './measurements.js';
+import { compareVerdicts, listMeasurements, listProven } from './measurements.js';
 import { drawRemarks, listRemarks } from './remarks.js';
 import { fitResult, FULL_ROOM } from './room.js';
 
@@ -51,16 +52,13 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
     ['Nodes', inReport(describeNodeNames(result))],
     ['Report', report !== undefined && copyable(report)],
   ];
+  const shown = measurements
+    .filter(({ name, verdict }) => room.hasAllRows || verdict !== undefined || name === 'write outage')
+    .map((row) => (result.data?.background ? nameTestLoad(row) : row));
+  const all = [...shown, ...(isMeasured ? listDataRows(result) : [])];
   return {
     headline: writeHeadline(judged, isMeasured).text,
-    groups: [
-      {
-        measurements: measurements.filter(
-          ({ name, verdict }) => room.hasAllRows || verdict !== undefined || name === 'write outage',
-        ),
-      },
-      { rows },
-    ],
+    groups: [{ measurements: all.toSorted(compareVerdicts) }, { rows }],
   };
 }
 

@@ -1,5 +1,6 @@
 import type { RunResult } from '../../explain/run-result.js';
 import { MOST_EXCERPT_LINES } from '../decisions.js';
+import { listDataRows } from './data-rows.js';
 
 /** How much of its quotes, fixes and notes a result shows. The report has the rest. */
 export interface Room {
@@ -42,11 +43,13 @@ const ROOMS_OF_PASS: readonly Room[] = [
 const OVERLONG_ROOM: Room = { ...LEAN_ROOM, hasAllFixes: false };
 
 /** Draws a result as fully as its lines allow. */
-export function fitResult({ causes = [], verdict }: RunResult, draw: (room: Room) => string): string {
+export function fitResult(result: RunResult, draw: (room: Room) => string): string {
+  const { causes = [], verdict } = result;
+  const dataLines = listDataRows(result).length;
   const [rooms, mostLines] =
     verdict === 'pass'
       ? [ROOMS_OF_PASS, MOST_LINES.pass]
       : [ROOMS, MOST_LINES.first + MOST_LINES.further * Math.max(0, causes.length - 1)];
-  const fitting = rooms.find((room) => draw(room).trimEnd().split('\n').length <= mostLines);
+  const fitting = rooms.find((room) => draw(room).trimEnd().split('\n').length <= mostLines + dataLines);
   return draw(fitting ?? OVERLONG_ROOM);
 }
