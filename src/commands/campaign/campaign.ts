@@ -168,6 +168,10 @@ const attemptSchema = z.object({
       walBytesPerSecond: z.number().nullable(),
       walToReplayBytes: z.number().nullable(),
       work: z.array(z.object({ kind: z.string(), ms: z.number().nullable(), bytes: z.number().nullable() })),
+      background: z.object({ rate: z.number().or(z.literal('max')), perSecond: z.number().nullable() }).optional(),
+      amcheck: z
+        .array(z.object({ damaged: z.array(z.object({ relation: z.string() })), unchecked: z.string().optional() }))
+        .optional(),
     })
     .optional(),
   /** With several routes in one run: each of them, by name. */
