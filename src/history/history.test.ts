@@ -1,4 +1,4 @@
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -17,6 +17,17 @@ const unexpected = (error: EnvironmentError) => {
 };
 
 describe('a history on disk', () => {
+  it.each([
+    ['a file', 2 ** 31, '2.0 GB'],
+    ['a line', 2 ** 25, '16.0 MB'],
+  ])('is refused with %s past its limit', async (_what, bytes, figure) => {
+    const file = join(directory, 'history.ndjson');
+    writeFileSync(file, '');
+    truncateSync(file, bytes);
+    const message = expect.stringContaining(figure) as string;
+    await expect(readHistory(file)).rejects.toMatchObject({ code: 'HISTORY_TOO_LARGE', message });
+  });
+
   it('is read back as it was recorded, numbered from 1', async () => {
     const file = join(directory, 'history.ndjson');
     const recorder = new Recorder(file, unexpected);

@@ -12,6 +12,7 @@ import {
   type Dimension,
   type PlannedCell,
 } from './matrix.js';
+import { refuseTooManyRounds } from './most-rounds.js';
 import { newCampaign, takeUp } from './new-campaign.js';
 import { planCampaign, planStored } from './plan.js';
 import { DEFAULT_MAX_REGRESSION, parseMaxRegression, type MaxRegression } from './regression.js';
@@ -152,6 +153,7 @@ async function begin(
   const dimensions = parseMatrix(options.matrix ?? []);
   refuseChosenTwice(dimensions, choices);
   const [runs, seed] = [options.runs ?? DEFAULT_RUNS, options.seed ?? freshSeed()];
+  refuseTooManyRounds(runs, dimensions);
   const plan = async (chosen: Choices) => {
     const load = async (configuration: Configuration) =>
       loadToRun(file, await resolveChoices(applyConfiguration(chosen, configuration), { log: options.log }));
@@ -212,6 +214,7 @@ async function resume(
   if (campaign.projectOptions !== undefined) campaign.projectOptions = withoutConsent(campaign.projectOptions);
   if (userStack) Object.assign(scenario.stack, { settings: userStack.settings, project: userStack.project });
   const dimensions = matrixFromText(campaign.matrix);
+  if (runs !== undefined) refuseTooManyRounds(runs, dimensions);
   const cells = await planStored(applySources(campaign, originals.sources), scenario, file);
   for (const cell of cells) refuseMasked({ ...loaded, scenario: cell.scenario });
   if (userStack) requireUnchanged(campaign, newCampaign(scenario, cells, { ...campaign, dimensions }));

@@ -5,6 +5,7 @@ import { expectationIssues } from './checks/expectations.js';
 import { freeSettingComplaints } from './checks/pass-through-settings.js';
 import { replicationIssues } from './checks/replication.js';
 import { findRepeatIssues } from './checks/repeats.js';
+import { findLengthIssues } from './checks/length.js';
 import { routeIssues } from './checks/routes.js';
 import { sequenceIssues } from './checks/sequence.js';
 import { settingIssues } from './checks/setting-issues.js';
@@ -35,6 +36,7 @@ export function checkScenario(scenario: Scenario, context: StackContext): Issue[
     ...(context.awaitsCluster ? [] : listNodeIssues(scenario, context)),
     ...sequenceIssues(scenario, context),
     ...findRepeatIssues(scenario),
+    ...findLengthIssues(scenario),
     ...siteIssues(resolved, context),
     ...configureIssues(scenario, context),
     ...waitIssues(resolved, context),
