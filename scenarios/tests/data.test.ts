@@ -139,6 +139,7 @@ load: { writesPerSecond: 20, readsPerSecond: 10 }
 steps:
   - id: planted
     target: any-replica
+    user: postgres
     exec: |
       path() { echo "$PGDATA/$(psql -At app -c "SELECT pg_relation_filepath('$1')")"; }
       printf damage | dd of="$(path orders)" bs=1 seek=12000 conv=notrunc
