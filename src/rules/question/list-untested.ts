@@ -2,6 +2,7 @@ import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
 import type { Acceptance, FileRemark } from '../../scenario/file/files-say.js';
+import { listFaults } from '../../scenario/file/steps.js';
 import { sentence } from '../../core/words.js';
 import { grouped } from '../../core/grouped.js';
 import type { Input } from '../../deployment/input/input.js';
@@ -39,6 +40,9 @@ function findWeakness(warning: Warning, question: Question): FileRemark | undefi
   // A second failure can then lose writes, which a pass with an RPO has to say.
   const weakensRpo = rpoMs !== undefined && isRefinement === true && severity === 'data-loss';
   if (accepted !== undefined || !(weakensRpo || concernsFailure(warning, question))) return undefined;
+  // Cuts that grow until the leader is demoted measure what this warns of.
+  const growsCuts = listFaults(question.scenario.steps).some((step) => step.repeat !== undefined);
+  if (growsCuts && symptoms.some((one) => one.harm === 'failover' && showsIn(failure, one))) return undefined;
   const detail = sentence(text, ['fsync', 'ttl', 'etcd', 'keepalived']);
   const isExpected = symptoms.some((one) => one.lastsUntilHeal && isExpectedIn(failure, one));
   return {

@@ -139,7 +139,8 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     isUntested ? { usual: allowedLoss } : allowedLoss,
     { usual: describeWorstService(analysis.clients) },
     ...listServiceNotes(analysis.clients),
-    describeHarmlessCut(analysis.harmlessCut),
+    // Any other heading has it.
+    verdict === 'fail' ? describeHarmlessCut(analysis.harmlessCut) : '',
     stalled?.text,
     held && describeHeldShutdown(held),
     describeSlowWork(analysis),

@@ -2,6 +2,7 @@ import { describeCutOff } from '../../../history/cluster-state.js';
 import { formatList } from '../../../core/words.js';
 import type { CheckName } from '../../checks/index.js';
 import type { ClientOutcome } from '../../measure/routes/clients.js';
+import { describeHarmlessCut } from '../../measure/failover/harmless-cut.js';
 import type { RunResult } from '../run-result.js';
 import { tellingCheck } from '../../checks/verdict.js';
 import { firstLine } from '../../../core/errors.js';
@@ -44,7 +45,10 @@ export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(resu
   const has = (name: CheckName): boolean => failed.some((check) => check.name === name);
   const client = findNearestClient(result, has('clients'));
   const isOutageTold = result.verdict !== 'fail' || has('write-outage') || has('clients');
-  const tells = !isOutageTold ? undefined : client && (has('clients') || !has('write-outage')) ? client : 'writes';
+  // Sturdier timers take longer cuts, so the outage of such a run would rank them backwards.
+  const cut = result.verdict === 'fail' ? '' : describeHarmlessCut(result.timings.harmlessCut ?? null);
+  const nearest = client && (has('clients') || !has('write-outage')) ? client : 'writes';
+  const tells = isOutageTold && cut === '' ? nearest : undefined;
   const outage = tells === 'writes' ? writes : tells && tellClient(tells, result);
   const harms = [describeSplitBrain(result), hasLoss(result) && LOSS];
   const others = failed.filter(({ name }) => name !== 'write-outage' && !(name === 'clients' && client));
@@ -55,7 +59,7 @@ export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(resu
   const sentences =
     result.verdict === 'fail'
       ? [failure, ...harms, outage?.sentence]
-      : [outage?.sentence, ...harms, describeDoubt(result), describeLeftOut(result)];
+      : [cut, outage?.sentence, ...harms, describeDoubt(result), describeLeftOut(result)];
   const text = [...new Set([describeCutOff(result.differences), ...sentences])].filter(Boolean).join(' ');
   return { text: text || writes.sentence, tells };
 }
