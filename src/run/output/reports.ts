@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { stampVersion } from '../../core/harness-version.js';
-import { locatePackage, packageRoot, packageVersion } from '../../core/paths.js';
+import { locatePackage, packageVersion } from '../../core/paths.js';
 import { shownPath } from '../../core/shown-path.js';
 import { writeWhole, orRefuse, write } from '../../core/output.js';
 import type { HistoryEvent } from '../../history/events.js';
@@ -16,6 +16,7 @@ import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { indexPage } from '../../verdict/report/run-index/page.js';
 import type { Found } from '../../verdict/report/run-index/run-index.js';
 import { findReport, type RunDirectory } from './directory.js';
+import { findRound } from './find-round.js';
 import { writeIndexFiles } from './index-files.js';
 import { commandsOf } from './reproduce.js';
 
@@ -36,9 +37,7 @@ export async function writeReports(
     directory.file('junit.xml'),
     renderJUnit([result], [{ ...context, report: shownPath(directory.file('report.html')) }]),
   );
-  // The page's links are relative to its own folder.
-  const packageFolder = relative(folder, packageRoot());
-  const options = { reproduce: reproduce ?? context.reproduce, retry: context.retry, packageFolder };
+  const options = { reproduce: reproduce ?? context.reproduce, retry: context.retry, parent: await findRound(folder) };
   await write(directory.file('report.md'), renderMarkdown(result, events, options));
   const beside = await filesBeside(directory);
   await writeWhole(directory.file('report.html'), renderHtml(result, events, { ...options, beside }));

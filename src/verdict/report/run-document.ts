@@ -44,9 +44,17 @@ import { FULL_ROOM } from './result/room.js';
 import { formatTestError } from './test-errors.js';
 import { waySection } from './way.js';
 
-export interface RunDocumentOptions extends Pick<ResultContext, 'reproduce' | 'retry' | 'packageFolder'> {
+export interface RunDocumentOptions extends Pick<ResultContext, 'reproduce' | 'retry'> {
   /** Files next to the page that it may link to: `run.json`, `logs/patroni1.log`. None by default. */
   beside?: readonly string[];
+  parent?: Parent | undefined;
+}
+
+/** The campaign of which a run is a round. */
+export interface Parent {
+  /** "round 3 with new.yml" */
+  place: string;
+  link: Span;
 }
 
 export interface RunDocument extends Document {
@@ -82,7 +90,7 @@ export function renderMarkdown(
 export function describeRun(
   judged: RunResult,
   events: readonly HistoryEvent[],
-  { beside = [], ...context }: RunDocumentOptions = {},
+  { beside = [], parent, ...context }: RunDocumentOptions = {},
 ): RunDocument {
   const { reproduce } = context;
   const isMeasured = wasMeasured(judged, events);
@@ -94,9 +102,14 @@ export function describeRun(
   const isRepeatable = reproduce !== undefined && !result.testErrors && !result.isApplicationTest;
   const label = isFoundBug(result) ? 'FOUND' : VERDICT_LABELS[verdict];
   return {
-    title: `${label} ${scenario}`,
+    title: `${label} ${scenario}${parent ? `, ${parent.place}` : ''}`,
     verdict: { label, tone: isFoundBug(result) ? 'pass' : verdict },
-    subject: [strong(scenario), ' ', soft(reference === null ? title : `${title} (${reference})`)],
+    subject: [
+      strong(parent ? `${scenario}, ${parent.place}` : scenario),
+      ' ',
+      soft(reference === null ? title : `${title} (${reference})`),
+      parent ? [' · ', { ...parent.link, markdownHref: null }] : [],
+    ],
     headline,
     notes: [
       (result.testErrors ?? []).map((error) => ({ code: formatTestError(error) })),

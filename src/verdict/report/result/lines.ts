@@ -49,12 +49,11 @@ export function command(text: string): Block {
   return [{ draw }, inReport({ text, style: 'code' })];
 }
 
-/** A text in which each page of the manual leads into the reader's package. */
+/** A text that names pages of the manual. A report may be published, so only a terminal has their paths in the package. */
 export function linkManual(text: string, { packageFolder }: ResultContext): Block {
-  const parts = text.split(MANUAL_PAGE).map((part, index): Text => {
-    const [href, anchor] = resolveManual(part, packageFolder).split('#');
-    return index % 2 === 0 ? coded(part) : { text: part, href, anchor, markdownHref: null };
-  });
+  const parts = text
+    .split(MANUAL_PAGE)
+    .map((part, index): Text => (index % 2 === 0 ? coded(part) : { text: part, style: 'code' }));
   return [onScreen(coded(resolveManual(text, packageFolder))), inReport({ text: parts })];
 }
 
