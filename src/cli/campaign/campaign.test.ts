@@ -52,7 +52,7 @@ it("`report` on a campaign's folder shows that campaign with its baseline, and k
   const { exitCode, stdout } = await reportCommand([resume], {});
   expect(exitCode).toBe(1);
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
-    /FAIL leader-kill: Regression: .* median of 12 rounds .* against 22\.\d s/,
+    /FAIL leader-kill: Regression: writes were down for 2\d\.\d s, instead of 22\.\d s/,
   );
   // The stored campaign has no `setup`, like that of an earlier release.
   expect(readFileSync(join(resume, 'report.html'), 'utf8')).toContain('Through HAProxy.');
@@ -89,9 +89,9 @@ describe('campaign', () => {
     expect(readdirSync(out)).toEqual([]);
   });
 
-  it('refuses the baseline of other settings before anything is started', async () => {
+  it('refuses the baseline of another scenario before anything is started', async () => {
     const baseline = baselineFile(campaignAround(22_700, 1, { scenario: 'leader-stop' }));
-    await expect(run('leader-kill', { baseline })).rejects.toThrow(/is the baseline of another campaign/);
+    await expect(run('leader-kill', { baseline })).rejects.toThrow(/is the baseline of another scenario or route/);
     await expect(run('leader-kill', { saveBaseline: baseline })).rejects.toThrow(
       /is the baseline of leader-stop, not of leader-kill/,
     );

@@ -179,7 +179,14 @@ async function chooseStack({
   const choices = await resolveChoices(asked, { log: notify });
   if (scenario !== undefined)
     return loadToRun(await findScenario(scenario), { ...choices, ...pinned, needsProxy: true });
-  const { stack: _name, consultRules: _consultRules, userStack, userOptions, ...others } = choices;
+  const {
+    stack: _name,
+    consultRules: _consultRules,
+    recordConfiguration: _record,
+    userStack,
+    userOptions,
+    ...others
+  } = choices;
   const { data, extension, locale, settings, furtherSettings, ...chosen } = others;
   const own = userStack ? addProxy(userStack) : await stackFrom({}, '');
   if (chosen.replication) own.settings = withoutReplication(own.settings);

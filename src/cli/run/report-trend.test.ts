@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -28,6 +28,68 @@ async function report(folders = [root]) {
   return { stdout, exitCode, html, markdown };
 }
 
+describe('a night that got worse', () => {
+  const slower = (): Cell => makeCell(14_400, {}, { haproxyRwRise: 5 });
+
+  it('leads the heading with its date, its figures and the change, until the figures are as before', async () => {
+    store(1, makeCell(5500));
+    store(2, slower());
+    store(3, slower());
+    const { html, markdown, exitCode } = await report();
+    expect(markdown).toContain(
+      'SLOWER: leader-kill got slower on 2027-01-02 03:00: writes were down for 14.4 s instead of 5.50 s (8.90 s longer). Changed: HAProxy rise 2 → 5.',
+    );
+    expect([exitCode, html.match(/class="point \w+"/g)]).toEqual([
+      0,
+      ['pass', 'inconclusive', 'pass'].map((tone) => `class="point ${tone}"`),
+    ]);
+    store(4, makeCell(5600));
+    expect((await report()).markdown).toContain('PASS: The newest of 4 campaigns passed');
+  });
+
+  it.for<[string, Cell]>([
+    ['noise', makeCell(6500)],
+    ['undecided rounds', makeCell(14_400, { verdict: 'inconclusive' })],
+  ])('is not made of %s', async ([, cell]) => {
+    store(1, makeCell(5500));
+    store(2, cell);
+    expect((await report()).markdown).not.toMatch(/slower/i);
+  });
+
+  it('is one with a shorter harmless cut', async () => {
+    for (const [index, longestMs] of [2000, 7000, 2000].entries())
+      store(
+        index + 1,
+        makeCell(longestMs + 4000, { harmlessCut: { longestMs, demotedByMs: null, predictedMs: 5000 } }),
+      );
+    expect((await report()).markdown).toContain('got worse on 2027-01-03 03:00: the longest harmless cut was 2.00 s');
+  });
+});
+
+it('the trend tells a night that met a baseline from one that had none', async () => {
+  store(1, makeCell(5500));
+  const file = join(store(2, makeCell(5500)), 'campaign.json');
+  const stored = JSON.parse(readFileSync(file, 'utf8')) as object;
+  writeFileSync(file, JSON.stringify({ ...stored, comparison: { cells: [{ cell: '', outcome: 'none' }] } }));
+  expect((await report()).stdout).toMatch(/met its baseline.*01-02 03:00 PASS .* met\n.*01-01 03:00 PASS .* none\n/s);
+});
+
+it('`report` removes the links to rounds that were cleaned up, and keeps the others', async () => {
+  const directory = store(1, makeCell(5500));
+  for (const round of ['01', '02']) {
+    mkdirSync(join(directory, 'rounds', round), { recursive: true });
+    writeFileSync(join(directory, 'rounds', round, 'report.html'), '');
+  }
+  const listLinks = (): string[] => [
+    ...new Set(readFileSync(join(directory, 'report.html'), 'utf8').match(/(?<=href=")[^"]+/g)),
+  ];
+  await reportCommand([directory], {});
+  expect(listLinks()).toEqual(['rounds/01/report.html', 'rounds/02/report.html']);
+  rmSync(join(directory, 'rounds', '01'), { recursive: true });
+  await report();
+  expect(listLinks()).toEqual(['rounds/02/report.html']);
+});
+
 describe('the trend', () => {
   it('has a row and a dot for each campaign, and the newest decides', async () => {
     store(1, makeCell(40_000, { verdict: 'fail' }));
@@ -35,9 +97,11 @@ describe('the trend', () => {
     const { stdout, exitCode, html, markdown } = await report();
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(
-      /^The newest of 2 campaigns passed\. Its median is 22\.0 s, after 40\.0 s in the one\sbefore/,
+      /^The newest of 2 campaigns passed, without a baseline\. Writes were down for\s22\.0 s, after 40\.0 s in the one\sbefore/,
     );
-    expect(stdout).toMatch(/2027-01-02 03:00 +PASS +22\.0 s +24\.0 s +3\n +2027-01-01 03:00 +FAIL +40\.0 s +42\.0 s/);
+    expect(stdout).toMatch(
+      /2027-01-02 03:00 +PASS +22\.0 s +24\.0 s +3 +none\n +2027-01-01 03:00 +FAIL +40\.0 s +42\.0 s/,
+    );
     expect(markdown).toMatch(/\(leader-kill\/campaigns\/20270101T030000Z-42\/report\.html\).*FAIL.*Patroni 4\.0\.7/);
     expect(html.match(/class="point \w+"/g)).toEqual(['class="point fail"', 'class="point pass"']);
     expect(html).not.toMatch(/Changed|class="change"/);
@@ -54,7 +118,7 @@ describe('the trend', () => {
     });
     const { markdown, html } = await report();
     expect(markdown.match(/2027-01-0\d(?=.*Changed)|Changed: [^<|]*[^<| ]/g)?.join('\n')).toMatch(
-      /^2027-01-04\nChanged: --rto none → 45s.*\n2027-01-03\nChanged: ttl 20 → 30, loop\\?_wait 1 → 5, postgresql\.fsync unset → off, Patroni 4\.0\.7 → 4\.1\.0.*$/,
+      /^2027-01-04\nChanged: --rto none → 45s.*\n2027-01-03\nChanged: ttl 20 → 30, loop\\?_wait 1 → 5, added fsync off, Patroni 4\.0\.7 → 4\.1\.0.*$/,
     );
     expect(html.match(/class="change"/g)).toHaveLength(2);
   });
@@ -83,7 +147,7 @@ describe('the trend', () => {
     const other = mkdtempSync(join(tmpdir(), 'trend-'));
     cpSync(root, other, { recursive: true });
     store(2, makeCell(22_000));
-    expect((await report([root, other])).stdout).toContain('The newest of 2 campaigns passed.');
+    expect((await report([root, other])).stdout).toContain('The newest of 2 campaigns passed,');
   });
 
   it("takes a campaign's own folder for a campaign, and its rounds for no runs", async () => {
@@ -92,7 +156,7 @@ describe('the trend', () => {
       mkdirSync(join(folder, 'rounds', '01'), { recursive: true });
       writeFileSync(join(folder, 'rounds', '01', 'run.json'), renderJson(exampleRun().result));
     }
-    expect((await report(folders)).stdout).toMatch(/^The newest of 2 campaigns passed\./);
+    expect((await report(folders)).stdout).toMatch(/^The newest of 2 campaigns passed,/);
   });
 
   it('fails for an unreadable campaign only while it is the newest', async () => {

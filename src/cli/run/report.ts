@@ -7,6 +7,7 @@ import { wrap } from '../../verdict/report/terminal/text.js';
 import { drawSeries } from '../../verdict/report/trend/section.js';
 import { holdsCampaign } from '../../run/output/find-campaigns.js';
 import { findRuns, isRun } from '../../run/output/find-runs.js';
+import { unlinkRemovedRounds } from '../../run/output/links.js';
 import { writeIndex } from '../../run/output/reports.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
@@ -27,9 +28,11 @@ export async function reportCommand(folders: readonly string[], { out }: { out?:
   const place = out ?? commonFolder(folders);
   const found = await findRuns(folders, place);
   await writeIndex(place, found);
+  // Nothing is written outside the index's own folder.
+  for (const folder of folders) if (commonFolder([folder, place]) === resolve(place)) await unlinkRemovedRounds(folder);
   const index = runIndex(found);
   const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
-  const trends = index.series.map((series, position) => toLines(drawSeries(series, position), screen));
+  const trends = index.series.map((series, position, all) => toLines(drawSeries(series, position, all), screen));
   const page = join(shownPath(place), 'index.html');
   return {
     exitCode: exitCodeOfVerdict(index),

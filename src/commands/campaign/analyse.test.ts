@@ -69,7 +69,7 @@ describe('which setting buys what', () => {
     expect(ttl?.sentence).toMatch(
       /^ttl 30 instead of 20: writes were down \S+ s longer \(95 % CI \+9\.\d+ s … \+10\.\d s, loop_wait averaged\)/,
     );
-    expect(ttl?.sentence).toMatch(/ loop_wait averaged\), mostly in detection \(\S+ s longer\)\.$/);
+    expect(ttl?.sentence).toMatch(/ loop_wait averaged\), mostly in the wait for the leader key \(\S+ s longer\)\.$/);
     expect(loopWait?.sentence).toMatch(/^loop_wait 2 instead of 1: no change of the write outage was found/);
   });
 

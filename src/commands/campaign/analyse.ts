@@ -104,7 +104,7 @@ function countsOf(rounds: readonly Round[], asked: number): Counts {
   };
 }
 
-function distributionOf(rounds: readonly Round[], measure: Measure): Distribution | null {
+export function distributionOf(rounds: readonly Round[], measure: Measure): Distribution | null {
   const all = rounds.filter(({ leftOut }) => leftOut === null).flatMap((round) => measured(round, measure) ?? []);
   const summary = summarize(all.map(({ measuredMs: value, isLowerBound }) => ({ value, isLowerBound })));
   return summary && { measure, ...summary, predicted: predictedOf(all), outside: all.filter(isOutside).length };

@@ -101,7 +101,7 @@ describe('a campaign without an answer', () => {
     expect(toHtml(page)).toContain('no round counts');
     const [firstScreen] = toMarkdown(page).split('<details');
     expect(firstScreen).toMatch(
-      /lost writes \| none.*4 on a busy machine.*short test timers.*ttl 20 s, loop_wait 1 s.*synchronous_mode=off.*synchronous_mode=on/s,
+      /synchronous_mode=off.*synchronous_mode=on.*lost writes \| none.*4 on a busy machine.*short test timers.*ttl 20 s, loop_wait 1 s/s,
     );
   });
 
@@ -197,7 +197,7 @@ describe('several scenarios', () => {
     const { exitCode, stdout } = await campaignCommand([], { out: own.out, json: false, resume, saveBaseline });
     expect(exitCode).toBe(0);
     expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
-      /PASS: With profile production instead of fast, writes were down 10\.\d s longer in leader-kill; no difference was found in switchover\./,
+      /PASS: With profile production instead of fast, writes were down for 3[23]\.\d s instead of 22\.\d s in leader-kill; no difference was found in switchover\./,
     );
     const bars = /leader-kill, profile=fast\W+22\.\d s.*leader-kill, profile=production\W+3[23]\.\d s.*switchover, /s;
     for (const text of [stdout, readFileSync(join(resume, 'report.md'), 'utf8')]) expect(text).toMatch(bars);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { analyse } from './analyse.js';
-import { assertComparable, compareWithBaseline } from './baseline.js';
+import { assertComparable } from './baseline-subject.js';
+import { compareWithBaseline } from './baseline.js';
 import { DEFAULT_MAX_REGRESSION, parseMaxRegression } from './regression.js';
 import { campaignByHand, cellByHand, roundByHand, roundsAround } from './testing/example.js';
 
@@ -127,13 +128,13 @@ describe('what is comparable', () => {
       campaignByHand(baseline.cells, { scenario: 'leader-stop' }),
       /scenario: "leader-kill" there, "leader-stop" here/,
     ],
-    ['settings', campaignByHand([cellByHand([], 'ttl=30', { ttl: 30 })]), /settings of ttl=30: ttl 20 there, 30 here/],
+    ['route', campaignByHand(baseline.cells, { routes: ['vip'] }), /routes: null there, \["vip"\] here/],
     ['load', campaignByHand(baseline.cells, { load: { writesPerSecond: 1 } }), /load: .* there/],
     ['steps', campaignByHand(baseline.cells, { steps: [] }), /steps: /],
   ])('refuses another %s', (_what, campaign, message) => {
     expect(() => assertComparable(campaign, baseline, 'b.json')).toThrow(message);
     expect(() => assertComparable(campaign, baseline, 'b.json')).toThrow(
-      /^b\.json is the baseline of another campaign/,
+      /^b\.json is the baseline of another scenario or route/,
     );
   });
 

@@ -1,12 +1,9 @@
-import { isDeepStrictEqual } from 'node:util';
-import type { z } from 'zod';
-import { UsageError } from '../../core/errors.js';
 import { formatDuration } from '../../core/units.js';
-import { formatList } from '../../core/words.js';
-import { HIDDEN } from '../../core/secrets/hidden.js';
 import { formatCount } from '../../verdict/report/format.js';
-import { scenarioSchema } from '../../scenario/file/schema.js';
-import { compareClients, listClientNames } from './client-comparison.js';
+import { findCounterpart, listMissingClients, listScenarioDifferences } from './baseline-subject.js';
+import { findBaselineDelta } from './delta.js';
+import { omitUndecided } from './undecided.js';
+import { compareClients } from './client-comparison.js';
 import { changesOf } from './effects.js';
 import { alignPlannedOutages } from './planned-outages.js';
 import { compareExtraOutages } from './extra-outages.js';
@@ -33,100 +30,9 @@ import { markIncomparableRounds, NO_CUT } from './comparable-rounds.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';
 import type { Campaign, Cell, CellComparison, Comparison, ComparisonOutcome, Round, Total } from './campaign.js';
 import { summarize } from './stats/summary.js';
-import { maskScenario } from '../../scenario/file/mask.js';
-
-/** What two campaigns must have in common to be compared. */
-export type Subject = Pick<
-  Campaign,
-  'scenario' | 'topology' | 'load' | 'steps' | 'dataOptions' | 'routes' | 'clientNames'
-> & {
-  cells: readonly Pick<Cell, 'name' | 'settings'>[];
-};
 
 /**
- * Refuses a baseline that measured something else.
- * @throws UsageError `BASELINE_OTHER` with everything that differs.
- */
-export function assertComparable(subject: Subject, baseline: Campaign, file: string): void {
-  const differs = differencesFrom(subject, baseline);
-  if (differs.length === 0) return;
-  throw new UsageError(
-    `${file} is the baseline of another campaign:\n${differs.map((line) => `  ${line}`).join('\n')}`,
-    {
-      code: 'BASELINE_OTHER',
-      hint: 'Create one for this campaign with --save-baseline FILE.',
-    },
-  );
-}
-
-/** What another campaign measured otherwise: "topology: "consul" there, "haproxy" here". */
-export function differencesFrom(subject: Subject, baseline: Campaign): string[] {
-  const { load, steps } = scenarioSchema.shape;
-  // Another checkout has the same files in another folder.
-  const dataOf = ({ dataOptions }: Subject) => dataOptions?.replace(/'\/[^']*\/|\/\S*\/|'/g, '') ?? null;
-  // An earlier release stored them with their secrets.
-  const stepsOf = (one: Subject) => maskScenario({ steps: withDefaults(steps, one.steps) }).steps;
-  const differs = [
-    ...difference('scenario', subject.scenario, baseline.scenario),
-    ...difference('topology', subject.topology, baseline.topology),
-    ...difference('routes', subject.routes ?? null, baseline.routes ?? null),
-    ...difference('load', withDefaults(load, subject.load), withDefaults(load, baseline.load)),
-    ...difference('data', dataOf(subject), dataOf(baseline)),
-    ...difference('steps', stepsOf(subject), stepsOf(baseline)),
-  ];
-  const missing = listMissingClients(subject, baseline);
-  if (missing.length > 0) differs.push(`services and drivers: ${formatList(missing)} here, but not there`);
-  for (const cell of subject.cells) {
-    const other = counterpart(cell, baseline);
-    if (other) continue;
-    const nearest = baseline.cells.toSorted((a, b) => differences(cell, a).length - differences(cell, b).length)[0];
-    const text = nearest ? differences(cell, nearest).join(', ') : 'it holds none';
-    differs.push(`settings${cell.name === '' ? '' : ` of ${cell.name}`}: ${text}`);
-  }
-  return differs;
-}
-
-/** The services and drivers of one campaign that the other did not have. */
-function listMissingClients(one: Subject, other: Subject): string[] {
-  const known = listClientNames(other);
-  return listClientNames(one).filter((name) => !known.includes(name));
-}
-
-/** A stored part of a scenario, with the defaults of keys that the version which stored it did not have. */
-function withDefaults(schema: z.ZodType, stored: unknown): unknown {
-  return schema.safeParse(stored).data ?? stored;
-}
-
-/** One line if both values differ, else none. */
-export function difference(what: string, here: unknown, there: unknown): string[] {
-  if (isDeepStrictEqual(plain(here), plain(there))) return [];
-  return [`${what}: ${JSON.stringify(there)} there, ${JSON.stringify(here)} here`];
-}
-
-/** Drops undefined values: a campaign read from JSON has none. */
-function plain(value: unknown): unknown {
-  return JSON.parse(JSON.stringify(value));
-}
-
-/** Settings that both cells have, with different values. */
-function differences(cell: Pick<Cell, 'settings'>, other: Pick<Cell, 'settings'>): string[] {
-  return Object.entries(cell.settings).flatMap(([name, here]) => {
-    const there = other.settings[name];
-    // A masked value cannot be compared with the one that an earlier release has stored.
-    return there === undefined || there === here || String(here).includes(HIDDEN)
-      ? []
-      : [`${settingLabel(name)} ${String(there)} there, ${String(here)} here`];
-  });
-}
-
-/** The baseline's cell with the same settings; the names of the cells may differ. */
-function counterpart(cell: Pick<Cell, 'settings'>, baseline: Campaign): Cell | undefined {
-  const { topology } = baseline;
-  return baseline.cells.find(({ settings }) => differences(cell, { settings: { topology, ...settings } }).length === 0);
-}
-
-/**
- * Compares a campaign with a stored one of the same subject. The confidence interval of the shift in downtime decides:
+ * Compares a campaign with a stored one of the same scenario. The confidence interval of the shift in downtime decides:
  * entirely above the allowed increase is a regression, entirely within it is none, anything else is inconclusive.
  * More lost writes, or additional outages, are a regression too.
  */
@@ -136,25 +42,43 @@ export function compareWithBaseline(
   file: string,
   max: MaxRegression,
 ): Comparison {
-  const old = { ...baseline, cells: ofComparableHosts(baseline) };
+  const old = { ...baseline, cells: ofComparableHosts(baseline).map(omitUndecided) };
   const cells = ofComparableHosts(campaign).flatMap((cell) => {
-    const before = counterpart(cell, old);
-    return before ? [confirmRegression(cell, before, max, (campaign.among ?? 1) * campaign.cells.length)] : [];
+    const before = findCounterpart(cell, old);
+    if (!before) return [];
+    return {
+      ...confirmRegression(cell, before, max, (campaign.among ?? 1) * campaign.cells.length),
+      delta: findBaselineDelta([baseline, before], [campaign, cell]),
+      baselineCell: keepForChart(before),
+    };
   });
   return {
     baseline: file,
     baselineStartedAt: baseline.startedAt,
     maxRegression: max.text,
     outcome: cells.length === 0 ? 'inconclusive' : findWorst(cells.map(({ outcome }) => outcome)),
-    warnings: warningsOf(campaign, baseline),
+    warnings: [...warningsOf(campaign, baseline), ...warnOfUnknownRisks(cells, baseline)],
     cells,
   };
 }
 
+function keepForChart({ name, chosen, rounds }: Cell): Cell {
+  const counted = rounds.filter(({ leftOut }) => leftOut === null);
+  const omitted = { replaced: undefined, confirmations: undefined, advice: undefined, limits: undefined };
+  return { name, chosen, settings: {}, rounds: counted.map((round) => ({ ...round, ...omitted })) };
+}
+
+function warnOfUnknownRisks(compared: readonly CellComparison[], { cells }: Campaign): string[] {
+  const isChanged = compared.some(({ delta }) => delta?.changed.length);
+  return isChanged && cells.some(({ configuration }) => !configuration)
+    ? ['the baseline is of a release that recorded no findings of the rules, so new risks are not listed']
+    : [];
+}
+
 /** The cells of a baseline that those of a campaign will be compared with. */
 export function listBaselineCells({ cells }: Campaign, baseline: Campaign): Cell[] {
-  const old = { ...baseline, cells: ofComparableHosts(baseline) };
-  return cells.flatMap((cell) => counterpart(cell, old) ?? []);
+  const old = { ...baseline, cells: ofComparableHosts(baseline).map(omitUndecided) };
+  return cells.flatMap((cell) => findCounterpart(cell, old) ?? []);
 }
 
 /** How many rounds count in each of those cells. */
@@ -234,15 +158,18 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
   const alone = changesOf([sides], 1);
   const isWithin = judgeShift(alone[measure], allowed, measure === 'harmlessCut') === 'none';
   const changes = isWithin ? alone : changesOf([sides], comparisons);
-  const found = judgeShift(changes[measure], allowed, measure === 'harmlessCut');
+  const ofAll = judgeShift(changes[measure], allowed, measure === 'harmlessCut');
+  const decided = changesOf([{ ...sides, after: omitUndecided(sides.after) }], comparisons)[measure];
+  const isShown = ofAll !== 'regression' || judgeShift(decided, allowed, measure === 'harmlessCut') === ofAll;
+  const found = isShown ? ofAll : 'inconclusive';
   const lossOutcome = compareLosses(before, after, comparisons);
   const lost = `lost writes are ${describeLosses(after)}, against ${describeLosses(before)} in the baseline`;
   const others = [
     { outcome: lossOutcome, text: lost },
-    compareExtraOutages(before, after, allowed, comparisons),
+    compareExtraOutages(before, omitUndecided(after), allowed, comparisons),
   ].filter((other) => other.outcome !== 'none');
   const uncompared = listUncompared(after, (baselineP50Ms ?? 0) - allowed);
-  const clients = compareClients(sides.before, sides.after, max, comparisons);
+  const clients = compareClients(sides.before, omitUndecided(sides.after), max, comparisons);
   const oddClients = clients.filter((client) => client.outcome !== 'none');
   const outcome = findWorst([
     found,
@@ -369,5 +296,12 @@ function warningsOf(campaign: Campaign, baseline: Campaign): string[] {
   const absent = listMissingClients(baseline, campaign).map(
     (name) => `the client ${name} ran only in the baseline, and was not compared`,
   );
-  return [...absent, ...versions, ...cores, ...lenient, ...loads, ...newer, ...left];
+  const added = listMissingClients(campaign, baseline).map(
+    (name) => `the client ${name} did not run in the baseline, and was not compared`,
+  );
+  const fitted =
+    listScenarioDifferences(campaign, baseline).length === 0
+      ? []
+      : ["the scenario's steps or load differ from the baseline's, since they follow the configuration and the limits"];
+  return [...absent, ...added, ...fitted, ...versions, ...cores, ...lenient, ...loads, ...newer, ...left];
 }

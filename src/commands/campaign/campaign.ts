@@ -3,11 +3,14 @@ import { SUITES } from '../../core/packages.js';
 import { packagesShape } from '../../cluster/topology/packages.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { PHASES, type PhaseName } from '../../verdict/model/phases.js';
+import type { Delta } from './delta.js';
+import type { Summary } from './stats/summary.js';
 import type { HostComparison } from './hosts.js';
 import type { RouteDistribution } from './route-analysis.js';
 import type { ConfidenceInterval } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
 import { adviceSchema } from '../../scenario/file/files-say.js';
+import { configurationRecordSchema } from '../../scenario/file/configuration-record.js';
 import { userOptionsSchema } from '../../scenario/file/user-options.js';
 
 /**
@@ -213,6 +216,8 @@ const cellSchema = z.object({
   source: z.string().optional(),
   /** Absent in older campaigns. */
   setup: setupSchema.optional(),
+  /** Absent in older campaigns. */
+  configuration: configurationRecordSchema.optional(),
   rounds: z.array(roundSchema),
 });
 
@@ -345,6 +350,9 @@ export interface Effect {
   /** Why there is none. `unended`: an outage did not end by itself. */
   noAnswer?: 'too-few-rounds' | 'undecided-round' | 'unended';
   changes: Partial<Record<Measure, Shift>>;
+  /** Of all rounds with either value. Their measure is the main outage, unless further ones are notable. */
+  medians: { measure: Total; before: Summary | null; after: Summary | null };
+  delta: Delta;
   sentence: string;
 }
 
@@ -383,6 +391,10 @@ export interface CellComparison {
   allowedMs: number;
   changes: Partial<Record<Measure, Shift>>;
   outcome: ComparisonOutcome;
+  /** Absent in older campaigns, like `baselineCell`. */
+  delta?: Delta;
+  /** The baseline's rounds, as far as the chart needs them. */
+  baselineCell?: Cell;
   /** Absent without services and drivers. */
   clients?: ClientComparison[];
   /** Busy rounds that have to be repeated before a regression counts. */

@@ -1,7 +1,9 @@
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
-import { assertComparable, compareWithBaseline, differencesFrom } from './baseline.js';
+import { assertComparable, differencesFrom } from './baseline-subject.js';
+import { compareWithBaseline } from './baseline.js';
 import {
   applyConfiguration,
   isWhole,
@@ -96,7 +98,7 @@ export async function checkCampaign(
     ? begin(name, options, choices)
     : resume(options.resume, options.runs, userStack));
   const { campaign } = found;
-  const baseline = isKnown ? await readBaseline(campaign, options.baseline) : null;
+  const baseline = isKnown ? await readBaseline(found, options.baseline) : null;
   // With the seeds of the baseline, each round has its fault at the same point of the HA loop as one there.
   const seeds = baseline?.campaign.cells.flatMap(({ rounds }) => rounds.map(({ seed }) => seed)) ?? [];
   if (seeds.length > 0 && (options.seed ?? options.resume) === undefined) campaign.seed = Math.min(...seeds);
@@ -127,11 +129,11 @@ function requireProject(campaign: Campaign, directory: string | undefined, targe
   });
 }
 
-async function readBaseline(campaign: Campaign, path: string | undefined) {
+async function readBaseline({ campaign, cells }: PreparedParts, path: string | undefined) {
   if (path === undefined) return null;
   const file = locateBaseline(path, campaign);
   const stored = await readCampaign(file);
-  assertComparable(campaign, stored, file);
+  assertComparable(campaign, stored, file, cells[0]?.scenario.isBuiltIn);
   return { file, campaign: stored };
 }
 
@@ -153,9 +155,14 @@ async function begin(
   refuseChosenTwice(dimensions, choices);
   const [runs, seed] = [options.runs ?? DEFAULT_RUNS, options.seed ?? freshSeed()];
   const plan = async (chosen: Choices) => {
-    const load = async (configuration: Configuration) =>
-      loadToRun(file, await resolveChoices(applyConfiguration(chosen, configuration), { log: options.log }));
+    const resolved = new Map<Configuration, Choices>();
+    const load = async (configuration: Configuration) => {
+      const own = await resolveChoices(applyConfiguration(chosen, configuration), { log: options.log });
+      resolved.set(configuration, own);
+      return loadToRun(file, own);
+    };
     const cells = await planCampaign(load, dimensions, chosen.awaitsCluster);
+    if (!chosen.awaitsCluster) await recordConfigurations(cells, resolved);
     // The first configuration stands for the campaign.
     const scenario = await load(Object.fromEntries(dimensions.filter(isWhole).map((one) => [one.name, one.values[0]])));
     return { cells, scenario, campaign: newCampaign(scenario, cells, { runs, seed, dimensions }) };
@@ -176,6 +183,19 @@ async function begin(
     return store;
   };
   return { campaign, cells, openStore };
+}
+
+/** Gives each cell the record of its configuration. `resolved` has the choices of each whole one. */
+async function recordConfigurations(cells: PlannedCell[], resolved: Map<Configuration, Choices>): Promise<void> {
+  for (const cell of cells) {
+    const [, choices] = [...resolved].find(([one]) => isDeepStrictEqual({ ...cell.chosen, ...one }, cell.chosen)) ?? [];
+    // The rules have to see the cell's own settings in the place of the files' lines.
+    const own = Object.entries(cell.chosen).filter(([name]) => !isWhole({ name }));
+    const { userOptions } = cell.scenario;
+    const set = [...own.map(([name, value]) => `${settingLabel(name)}=${value}`), ...(userOptions?.set ?? [])];
+    const scenario = set.length > 0 ? { ...cell.scenario, userOptions: { ...userOptions, set } } : cell.scenario;
+    cell.configuration = await choices?.recordConfiguration?.(scenario);
+  }
 }
 
 /** @throws UsageError `MATRIX_INVALID` */

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { analyse } from './analyse.js';
-import { assertComparable, compareWithBaseline } from './baseline.js';
+import { assertComparable } from './baseline-subject.js';
+import { compareWithBaseline } from './baseline.js';
 import type { Campaign, Round } from './campaign.js';
 import { checkCampaign } from './check-campaign.js';
 import { predictNeed } from './needed-rounds.js';
@@ -54,11 +55,14 @@ describe('a service against its baseline', () => {
     expect(show(compare(without, sound))).toContain('app ran only in the baseline');
   });
 
-  it('refuses a baseline without it before the first round', async () => {
+  it('is named as not compared if the baseline did not have it', async () => {
     const options = { out: '', json: false, app: 'node app.js', appUrl: 'http://127.0.0.1:8000/' };
     const { campaign } = await checkCampaign('leader-kill', options);
     const before = { ...campaign, clientNames: undefined };
-    expect(() => assertComparable(campaign, before, 'b')).toThrow('app here, but not there');
+    expect(() => assertComparable(campaign, before, 'b')).not.toThrow();
+    expect(compareWithBaseline(campaign, before, 'b', DEFAULT_MAX_REGRESSION).warnings).toContain(
+      'the client app did not run in the baseline, and was not compared',
+    );
   });
 
   it('needs more rounds if its outage varies', () => {

@@ -73,7 +73,7 @@ describe("the user's own files", () => {
     const { campaign } = await check({ matrix: [`config=${now},${proposed}`] });
     for (const [index, cell] of campaign.cells.entries()) cell.rounds = roundsAround(index ? 22_000 : 30_000, 4);
     for (const text of render({ ...campaign, state: 'complete' })) {
-      expect(text).toMatch(/With \S*new\.yml instead of \S*now\.yml, writes were down 8\.00 s shorter\./);
+      expect(text).toMatch(/Writes were down for 22\.1 s with \S*new\.yml, instead of 30\.1 s with \S*now\.yml\./);
       expect(text).toMatch(/Files.*now\.yml and \S*new\.yml.*3 Patroni nodes, 3 etcd members.*ttl 30 s.*ttl 20 s/s);
       expect(text).toMatch(/Route.*No proxy.*Assumed.*number of nodes/s);
     }
@@ -95,7 +95,8 @@ it('gives the gain beside a limit that one side has missed', () => {
     limits: [limit],
   }));
   expect(analyse(compare(missed, roundsAround(22_000, 4))).headline).toBe(
-    'Writes were down for too long in 4 of 4 rounds with ttl=30. With ttl 20 instead of 30, writes were down 10.0 s shorter.',
+    'Writes were down for too long in 4 of 4 rounds with ttl=30: up to 32.5 s, against a limit of 30 s. ' +
+      'Writes were down for 22.1 s with ttl 20, instead of 32.1 s with ttl 30.',
   );
 });
 
@@ -129,7 +130,7 @@ describe('a round that stalled on a busy machine', () => {
     expect(listRepeats(campaign, null)).toEqual([]);
     const { verdict, headline, details } = analyse({ ...campaign, state: 'complete' });
     expect(verdict).toBe('inconclusive');
-    expect(headline).toMatch(/With ttl 20 instead of 30, writes were down [56]\.\d+ s shorter\./);
+    expect(headline).toMatch(/Writes were down for 22\.\d s with ttl 20, instead of 28\.\d s with ttl 30\./);
     expect(details).toContain('49.6 s');
     const [screen] = render({ ...campaign, state: 'complete' });
     expect(screen).toMatch(/\? write outage.*undecided in 1 of 4 rounds.*disturbed 1 round,/s);

@@ -7,14 +7,16 @@ import {
   formatChange,
   formatShiftInterval,
   NO_LENGTH,
+  NOTABLE_MS,
   formatSampleSizes,
-  MEASURE_LABELS,
   nameTotal,
 } from './format-measures.js';
-import type { Campaign, Cell, Effect, Measure } from './campaign.js';
+import type { Campaign, Cell, Effect, Measure, Total } from './campaign.js';
 import { PHASES } from '../../verdict/model/phases.js';
 import { nameValue } from './names.js';
-import { nameUndecided } from './undecided.js';
+import { findMatrixDelta } from './delta.js';
+import { summarize } from './stats/summary.js';
+import { nameUndecided, omitUndecided } from './undecided.js';
 
 /**
  * The effect of each setting of the matrix. For every value but the first: how much each measure changes against the
@@ -29,11 +31,13 @@ export function effectsOf(campaign: Pick<Campaign, 'matrix' | 'cells' | 'among'>
       const changes = changesOf(pairs, comparisons);
       const measure = chooseTotal(pairs.flatMap(({ before, after }) => [before, after]));
       const averaged = several.map(([name]) => name).filter((name) => name !== setting);
-      const noAnswer = findObstacle(pairs, changes[measure]);
+      const noAnswer = findObstacle(pairs, changes[measure], changesOf(pairs.map(keepDecided), comparisons)[measure]);
       const isDifferent = noAnswer ? null : excludesZero(changes[measure]?.interval ?? { low: null, high: null });
       const effect = { setting, from, to, measure, isDifferent, ...(noAnswer && { noAnswer }), changes };
       return {
         ...effect,
+        medians: findMedians(pairs, measure),
+        delta: findMatrixDelta(pairs),
         sentence: `${nameValue(setting, to)} instead of ${from}: ${describeEffect(pairs, effect, averaged)}.`,
       };
     }),
@@ -78,17 +82,40 @@ function pairsOf({ matrix, cells }: Pick<Campaign, 'matrix' | 'cells'>, setting:
   });
 }
 
-/** An undecided round widens the interval, and may hide a difference. It cannot show that there is none. */
-function findObstacle(pairs: readonly Pair[], shift: Shift | undefined): Effect['noAnswer'] {
+/** An undecided round may hide a difference, and is no evidence of one. `decided` is the shift without such rounds. */
+function findObstacle(
+  pairs: readonly Pair[],
+  shift: Shift | undefined,
+  decided: Shift | undefined,
+): Effect['noAnswer'] {
   if (shift?.interval.low == null) return shift?.hasLowerBounds ? 'unended' : 'too-few-rounds';
-  return !excludesZero(shift.interval) && nameUndecided(listCells(pairs)) !== '' ? 'undecided-round' : undefined;
+  const isShown = [shift, decided].every(
+    (one) => one && excludesZero(one.interval) && one.estimate * shift.estimate > 0,
+  );
+  return !isShown && nameUndecided(listCells(pairs)) !== '' ? 'undecided-round' : undefined;
+}
+
+function keepDecided({ before, after }: Pair): Pair {
+  return { before: omitUndecided(before), after: omitUndecided(after) };
+}
+
+function findMedians(pairs: readonly Pair[], total: Total): Effect['medians'] {
+  const pool = (side: keyof Pair, measure: Total) => summarize(pairs.flatMap((one) => listSamples(one[side], measure)));
+  const hasFurther = (side: keyof Pair): boolean =>
+    (pool(side, total)?.p50Ms ?? 0) - (pool(side, 'writeOutage')?.p50Ms ?? 0) >= NOTABLE_MS;
+  const measure = total === 'downtime' && !hasFurther('before') && !hasFurther('after') ? 'writeOutage' : total;
+  return { measure, before: pool('before', measure), after: pool('after', measure) };
 }
 
 function listCells(pairs: readonly Pair[]): Cell[] {
   return pairs.flatMap(({ before, after }) => [before, after]);
 }
 
-function describeEffect(pairs: readonly Pair[], effect: Omit<Effect, 'sentence'>, averaged: readonly string[]): string {
+function describeEffect(
+  pairs: readonly Pair[],
+  effect: Pick<Effect, 'changes' | 'measure' | 'noAnswer' | 'isDifferent'>,
+  averaged: readonly string[],
+): string {
   const { changes, measure, noAnswer, isDifferent } = effect;
   const whole = changes[measure];
   const count = (side: keyof Pair): number => pairs.flatMap((pair) => valuesOf(pair[side], 'writeOutage')).length;
@@ -99,7 +126,7 @@ function describeEffect(pairs: readonly Pair[], effect: Omit<Effect, 'sentence'>
   const certain = `95 % CI ${formatShiftInterval(whole)}${over}`;
   if (!isDifferent) return `no change of ${nameTotal(measure)} was found (${certain})`;
   const most = findMostChanged(effect);
-  const phase = most ? `, mostly in ${MEASURE_LABELS[most.phase]} (${formatChange(most.estimate)})` : '';
+  const phase = most ? `, mostly ${WHERE[most.phase]} (${formatChange(most.estimate)})` : '';
   return `${describeChange(measure, whole)} (${certain})${phase}`;
 }
 
@@ -112,7 +139,7 @@ const WHERE = {
 };
 
 /** "mostly in the wait for the leader key"; empty if no phase explains the change. */
-export function describePhaseOfChange(effect: Effect): string {
+export function describePhaseOfChange(effect: Pick<Effect, 'changes' | 'measure'>): string {
   const most = findMostChanged(effect);
   return most ? `mostly ${WHERE[most.phase]}` : '';
 }

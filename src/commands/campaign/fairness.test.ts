@@ -107,14 +107,17 @@ describe('a round on a busy machine', () => {
 describe('a difference', () => {
   it('is not claimed if its interval includes zero', () => {
     for (const text of Object.values(render(makeMatrix(roundsAround(2500, 8), roundsAround(2560, 8, { seed: 2 }))))) {
-      expect(text).toContain('With loop_wait 3 instead of 1, no difference was found.');
+      expect(text).toMatch(/No difference was found: writes were down for 2\.58\ss with loop_wait 3 and 2\.62\ss/);
       expect(text).not.toMatch(/longer|shorter|\+60 ms/);
     }
   });
 
-  it('is explained where it is claimed, since the medians may differ by another amount', () => {
-    for (const text of Object.values(render(makeMatrix(roundsAround(2500, 4), roundsAround(5500, 4)))))
-      expect(text).toMatch(/3\.00 s longer.*need not equal the difference of the two medians/s);
+  it('is that of the two medians on the first screen, which has no statistics', () => {
+    for (const text of Object.values(render(makeMatrix(roundsAround(2500, 4), roundsAround(5500, 4))))) {
+      const [firstScreen] = text.split('<details');
+      expect(firstScreen).toMatch(/5\.58\ss with loop_wait 3, instead of 2\.58\ss.*3\.00\ss longer/s);
+      expect(firstScreen).not.toMatch(/% CI|need not equal/);
+    }
   });
 
   it.each([

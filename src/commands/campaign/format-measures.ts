@@ -16,11 +16,11 @@ export const MEASURE_LABELS: Readonly<Record<Measure, string>> = {
   harmlessCut: 'longest harmless cut',
   writeOutage: 'write outage',
   downtime: 'all outages',
-  detection: 'detection',
+  detection: 'leader key expires or is released',
   election: 'election',
   promotion: 'promotion',
-  routing: 'routing',
-  client: 'client',
+  routing: 'proxy or address follows',
+  client: 'clients reconnect',
   rejoin: 'rejoin',
 };
 
@@ -135,7 +135,7 @@ export function describeCause({ verdict, cause, leftOut }: Pick<Round, 'verdict'
 }
 
 /** Less than this is a hiccup, which only the table of phases shows. */
-const NOTABLE_MS = 1000;
+export const NOTABLE_MS = 1000;
 
 export function listMedians(analysis: CampaignResult['analysis'], wanted: Measure): number[] {
   return analysis.flatMap(({ distributions }) => distributions.find(({ measure }) => measure === wanted)?.p50Ms ?? []);

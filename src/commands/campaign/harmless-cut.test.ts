@@ -24,7 +24,7 @@ const compare = (scenario: string, now: ReturnType<typeof roundsAround>, propose
 it('compares configurations by the longest harmless cut, not by the outages that the cuts caused', () => {
   const result = compare('leader-short-cuts', cuts(8000), cuts(3000));
   expect(result.effects).toMatchObject([{ measure: 'harmlessCut', isDifferent: true }]);
-  expect(result.headline).toBe('With ttl 20 instead of 30, the longest harmless cut was 4.99 s shorter.');
+  expect(result.headline).toBe('The longest harmless cut was 3.00 s with ttl 20, instead of 7.97 s with ttl 30.');
   expect(toMarkdown(campaignPage(result))).toMatch(/ttl=30\W+[78]\.\d+ s.*ttl=20\W+[23]\.\d+ s/s);
   // Real cuts have refuted the prediction.
   expect(result.analysis[0]?.distributions.find(({ measure }) => measure === 'harmlessCut')?.predicted).toBeNull();
@@ -36,7 +36,9 @@ it('puts it beside the outage on the page of several failures', () => {
     compare('leader-short-cuts', cuts(8000), cuts(3000)),
   ].map((one) => ({ ...one, directory: one.scenario }));
   const { headline, details } = summarizeSeries(campaigns);
-  expect(headline).toMatch(/writes were down 10\.0 s shorter in leader-kill; the longest harmless cut was [45]\./);
+  expect(headline).toMatch(
+    /writes were down for 23\.1 s instead of 33\.1 s in leader-kill; the longest harmless cut was 3\.00 s instead of 7\.97 s/,
+  );
   const page = drawSeriesPage({
     kind: 'campaigns',
     schemaVersion: 1,

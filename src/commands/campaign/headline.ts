@@ -1,4 +1,5 @@
 import { firstLine } from '../../core/errors.js';
+import { grouped } from '../../core/grouped.js';
 import { formatBound } from '../../core/units.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import { formatList } from '../../core/words.js';
@@ -8,7 +9,6 @@ import { listClientNames, viewClientLosses, viewClientOutages } from './client-c
 import { NO_CUT } from './comparable-rounds.js';
 import { describeExtraOutages } from './extra-outages.js';
 import {
-  describeChange,
   describeSpread,
   formatCounts,
   formatStatistic,
@@ -25,7 +25,10 @@ import { describeLoad, findSettledLoad } from './settled-load.js';
 import { summarize } from './stats/summary.js';
 import { formatLength } from '../../verdict/report/lower-bounds.js';
 import { nameCheck } from '../../verdict/checks/index.js';
-import { nameCell, nameValue } from './names.js';
+import { nameCell, quoteCell } from './names.js';
+import { describeMedians, describeNewRisks } from './comparison-heading.js';
+import { describeFailedOutage } from './failed-outage.js';
+import { excludesZero } from './stats/quantile.js';
 import { nameUndecided } from './undecided.js';
 import { lacksCluster } from './round.js';
 
@@ -40,7 +43,6 @@ export interface Told {
   baseline?: boolean;
   /** The summary of the comparison with the baseline. */
   comparison?: boolean;
-  effects?: readonly Effect[];
 }
 
 interface Headline {
@@ -76,7 +78,8 @@ export function summarizeCampaign(result: Result): Summary {
   const details = [!told.outage && describeOutage(result).text, ...notes, tally].filter(
     (text) => text && text !== headline,
   );
-  return { headline: headline || '', told, details: details.join(' '), notes };
+  const text = [headline, describeNewRisks([result])].filter(Boolean).join(' ');
+  return { headline: text, told, details: details.join(' '), notes };
 }
 
 function chooseHeadline(result: Result): Headline {
@@ -118,53 +121,43 @@ function chooseHeadline(result: Result): Headline {
 /** Both medians, if the outage of the only configuration has decided the comparison. */
 function describeBaseline({ analysis }: Result, { cells, outcome }: Comparison): Headline {
   const cell = cells.find((one) => one.outcome === outcome);
-  const now = analysis[0]?.distributions.find(({ measure }) => measure === 'writeOutage');
-  const isOfOutage = cell?.outageOutcome === outcome && cell.measure !== 'harmlessCut';
+  const now = analysis[0]?.distributions.find(({ measure }) => measure === cell?.measure);
+  const shift = cell?.changes[cell.measure];
   if (
-    !isOfOutage ||
+    cell?.outageOutcome !== outcome ||
     !now ||
     analysis.length > 1 ||
     cell.roundsToConfirm ||
-    cell.changes[cell.measure]?.interval.low == null
+    shift?.interval.low == null
   )
     return { text: cell?.summary, told: { comparison: true } };
+  if (outcome === 'inconclusive' && shift.hasLowerBounds) return { text: cell.summary };
   const lead = { none: 'No regression', regression: 'Regression', inconclusive: 'More rounds are needed' }[outcome];
-  if (outcome === 'inconclusive' && cell.changes[cell.measure]?.hasLowerBounds) return { text: cell.summary };
-  // The row of the baseline has the medians of all outages.
-  if (cell.measure === 'downtime') {
-    const clause = {
-      none: 'all outages together are within the limit',
-      regression: 'all outages together are longer than in the baseline',
-      inconclusive: 'all outages together may be longer than in the baseline',
-    }[outcome];
-    return { text: `${lead}: ${clause}.` };
-  }
+  const what = cell.measure === 'harmlessCut' ? 'the longest harmless cut was' : 'writes were down for';
+  const length = `${formatStatistic(now, 'p50Ms')}${cell.measure === 'downtime' ? ' in all' : ''}`;
   const before = formatLength(cell.baselineP50Ms, cell.lowerBounds?.includes('baselineP50Ms'));
-  const text = `${lead}: writes were down for ${describeSpread(now)}, against ${before} in the baseline.`;
+  const text = `${lead}: ${what} ${length}, ${excludesZero(shift.interval) ? 'instead of' : 'against'} ${before} in the baseline.`;
   return { text, told: { outage: true, baseline: true } };
 }
 
 /** The rows below the headline have the other effects. */
 const MOST_TOLD = 2;
 
-/** The gain of each other value, or that there is none. The differences that were found come first. */
+/** From what to what each other value leads. The differences that were found come first. */
 function describeEffects(all: readonly Effect[]): Headline {
   if (all.length > MOST_TOLD && all.every(({ isDifferent }) => isDifferent === false))
     return { text: 'No difference between the configurations was found.' };
   const effects = all.toSorted((a, b) => Number(b.isDifferent) - Number(a.isDifferent)).slice(0, MOST_TOLD);
-  const sentences = effects.map(({ setting, from, to, measure, changes, isDifferent }) => {
-    const shift = changes[measure];
-    const answer = isDifferent && shift ? describeChange(measure, shift) : 'no difference was found';
-    return `With ${nameValue(setting, to)} instead of ${from}, ${answer}.`;
-  });
-  return { text: all.every(({ isDifferent }) => isDifferent !== null) && sentences.join(' '), told: { effects } };
+  const alike = grouped(effects, ({ setting, isDifferent, medians }) => `${setting} ${isDifferent} ${medians.measure}`);
+  const text = [...alike.values()].map(describeMedians).join(' ');
+  return { text: all.every(({ isDifferent }) => isDifferent !== null) && text, told: { outage: true } };
 }
 
 /** The heading of a campaign whose cluster did not form, or in which no round came to its fault. */
 function describeEarlyEnd({ cells }: Result, error: string | null | undefined): string | undefined {
   const unformed = cells.find((cell) => lacksCluster({ cells: [cell] }));
   if (unformed) {
-    const which = cells.length > 1 ? ` with ${nameCell(unformed)}` : '';
+    const which = cells.length > 1 ? ` with ${quoteCell(unformed)}` : '';
     return unformed.rounds.at(-1)?.verdict === 'fail'
       ? `This configuration formed no cluster${which}.`
       : `The test cluster did not form${which}, but it may differ from yours.`;
@@ -186,12 +179,15 @@ function describeMiss(result: Result): { headline: Headline; isPredictionOnly: b
   const { cells, counts } = result;
   const missed = foldLimits(cells).filter(({ verdict }) => verdict === 'fail');
   const limitMs = findOutageLimitMs(cells);
-  const describe = ({ check, cell, rounds, of }: CampaignLimit): string => {
-    const where = `in ${rounds} of ${formatCount(of, 'round')}${cell && ` with ${nameCell({ name: cell })}`}`;
-    if (check === 'write-outage')
-      return limitMs === undefined
-        ? `the write outage was not as expected ${where}`
-        : `writes were down for too long ${where}`;
+  const describe = ({ check, cell, rounds, of, worst, expected }: CampaignLimit): string => {
+    const where = `in ${rounds} of ${formatCount(of, 'round')}${cell && ` with ${quoteCell({ name: cell })}`}`;
+    const figures = `(${worst}${expected === worst ? '' : `; expected ${expected}`})`;
+    if (check === 'write-outage') {
+      const failed = limitMs !== undefined && describeFailedOutage(cells.filter(({ name }) => name === cell));
+      return failed
+        ? `writes were down for too long ${where}: ${failed}, against a limit of ${formatBound(limitMs)}`
+        : `the write outage was not as expected ${where} (${worst})`;
+    }
     if (check === 'configuration') {
       const own = cells.find(({ name }) => name === cell)?.rounds ?? [];
       const limits = own.flatMap(
@@ -199,8 +195,8 @@ function describeMiss(result: Result): { headline: Headline; isPredictionOnly: b
       );
       return `your configuration rules out ${formatList([...new Set(limits)]) || 'a pass'}`;
     }
-    if (check === 'lost-writes') return `more writes were lost than allowed ${where}`;
-    return `the check ${nameCheck(check)} failed ${where}`;
+    if (check === 'lost-writes') return `more writes were lost than allowed ${where} ${figures}`;
+    return `the check ${nameCheck(check)} failed ${where} ${figures}`;
   };
   const [outage, other] = [true, false].map((is) => missed.find(({ check }) => (check === 'write-outage') === is));
   const kinds = {
@@ -293,12 +289,15 @@ function describeOutage({ analysis, cells, userOptions }: Result): Headline {
   const what = isCut ? 'The longest harmless cut was' : 'Writes were down for';
   if (analysis.length > 1) {
     const each = outages.map(
-      ({ cell, outage }) => `${formatStatistic(outage, 'p50Ms')} with ${nameCell({ name: cell })}`,
+      ({ cell, outage }) => `${formatStatistic(outage, 'p50Ms')} with ${quoteCell({ name: cell })}`,
     );
     return { text: `${what} ${formatList(each)}, in the median.` };
   }
   const limitMs = isCut ? undefined : findOutageLimitMs(cells);
   const whose = limitMs === userOptions?.rtoMs ? 'Your' : "The scenario's";
   const limit = limitMs === undefined ? '' : ` ${whose} limit is ${formatBound(limitMs)}.`;
-  return { text: `${what} ${describeSpread(first.outage)}.${limit}`, told: { outage: true, limit: limit !== '' } };
+  // The range has the figure that failed, unless that is a worst case or a sum.
+  const failed = limitMs !== undefined && first.outage.maxMs <= limitMs && describeFailedOutage(cells);
+  const spread = `${describeSpread(first.outage)}${failed ? `, and ${failed}` : ''}`;
+  return { text: `${what} ${spread}.${limit}`, told: { outage: true, limit: limit !== '' } };
 }

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../core/errors.js';
 import { checkScenario, type StackContext } from '../../scenario/file/check.js';
+import type { ConfigurationRecord } from '../../scenario/file/configuration-record.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { otherSettings } from '../../cluster/topology/packages.js';
 import type { Topology } from '../../cluster/topology/topology.js';
@@ -34,6 +35,7 @@ export interface PlannedCell {
   topology: Topology;
   /** As in a stored cell. */
   source?: string;
+  configuration?: ConfigurationRecord | undefined;
 }
 
 /**

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { wallNow } from '../../core/clock.js';
 import { UsageError } from '../../core/errors.js';
-import { difference, differencesFrom } from './baseline.js';
+import { difference, differencesFrom } from './baseline-subject.js';
 import { CampaignStore, readCampaignDirectory } from './store.js';
 import type { Attempt, Campaign, Cell, Round } from './campaign.js';
 import { listOtherAttempts } from './load-delay.js';

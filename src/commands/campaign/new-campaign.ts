@@ -54,7 +54,7 @@ export function newCampaign(
     versions: null,
     host: hostname(),
     cores: availableParallelism(),
-    cells: cells.map(({ name, chosen, settings, source, scenario: own, topology }) => ({
+    cells: cells.map(({ name, chosen, settings, source, scenario: own, topology, configuration }) => ({
       name,
       chosen,
       // Two whole configurations may differ in what is no setting, and a baseline has to tell them apart.
@@ -64,6 +64,7 @@ export function newCampaign(
       },
       ...(source !== undefined && { source: stringify(maskScenario(parse(source) as object)) }),
       ...(topology && { setup: summarizeSetup({ scenario: own, topology }) }),
+      ...(configuration && { configuration }),
       rounds: [],
     })),
   };

@@ -57,10 +57,10 @@ describe('rounds without a harmless cut', () => {
 
   it.for([
     [8, null, 'inconclusive', 0, 'No round measured a harmless cut.'],
-    [2, null, 'pass', 6, '7.70 s in the median of 6 rounds'],
-    [2, 11_000, 'pass', 6, '7.70 s in the median of 6 rounds'],
+    [2, null, 'pass', 6, '7.70 s, against 7.70 s in the baseline'],
+    [2, 11_000, 'pass', 6, '7.70 s, against 7.70 s in the baseline'],
     [2, 6000, 'inconclusive', 6, '2 rounds with an early demotion'],
-    [8, 3900, 'fail', 8, 'No cut was harmless.'],
+    [8, 3900, 'fail', 8, 'the longest harmless cut was 0 s, instead of 7.70 s'],
   ] as const)('%i, demoted by %s ms: %s', ([rounds, demotedByMs, verdict, counted, text]) => {
     const result = compare(cut(rounds, demotedByMs), cut(0, null));
     expect([result.verdict, result.counts.counted]).toEqual([verdict, counted]);

@@ -2,11 +2,12 @@ import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
 import { writeWhole } from '../../core/output.js';
+import { formatCount } from '../../verdict/report/format.js';
 import { adviseRounds } from './needed-rounds.js';
 import { DEFAULT_MAX_REGRESSION, type MaxRegression } from './regression.js';
 import { LEAST_FOR_COMPARISON } from './sample-size.js';
 import { readCampaign } from './store.js';
-import { campaignSchema, type Campaign, type CampaignResult } from './campaign.js';
+import { campaignSchema, type Campaign, type CampaignResult, type Cell } from './campaign.js';
 
 const DEFAULT_FILE = join('reports', 'baseline.json');
 const DEFAULT_FOLDER = join('reports', 'baselines');
@@ -54,18 +55,33 @@ export async function saveBaseline(
   const obstacle = findObstacle(file, result);
   if (obstacle !== null) return { isSaved: false, message: `The baseline ${file} was not written: ${obstacle}` };
   // Derived results are left out: a later version may derive them differently.
-  await writeWhole(file, `${JSON.stringify(campaignSchema.parse(result), null, 2)}\n`);
-  const { counted, done } = result.counts;
-  const advice = adviseRounds(result, result, max).text;
+  const saved = campaignSchema.parse({ ...result, cells: result.cells.map(keepDecided) });
+  await writeWhole(file, `${JSON.stringify(saved, null, 2)}\n`);
+  const [counted, { done }] = [saved.cells.reduce((sum, cell) => sum + countMeasured(cell), 0), result.counts];
+  const advice = adviseRounds(result, saved, max).text;
   return { isSaved: true, message: `${file} is now the baseline: ${counted} of ${done} rounds count. ${advice}` };
 }
 
-function findObstacle(file: string, { state, counts, analysis, comparison }: CampaignResult): string | null {
+function keepDecided(cell: Cell): Cell {
+  return { ...cell, rounds: cell.rounds.filter(({ verdict }) => verdict !== 'inconclusive') };
+}
+
+function countMeasured({ rounds }: Cell): number {
+  return rounds.filter(({ leftOut }) => leftOut === null).length;
+}
+
+function findObstacle(
+  file: string,
+  { state, counts, analysis, comparison, cells, runs }: CampaignResult,
+): string | null {
   if (state !== 'complete') return 'the campaign is not complete';
   if (analysis.some(({ counts: own }) => own.busy > 0 && own.counted < Math.min(own.asked, LEAST_FOR_COMPARISON)))
     return `the machine was so busy that fewer than ${LEAST_FOR_COMPARISON} rounds of a configuration count`;
   if (counts.fail + counts.error > 0 || counts.counted === 0)
     return `a baseline needs passed and measured rounds, but ${counts.counted === 0 ? 'nothing was measured' : 'not every round passed'}`;
+  const least = Math.min(runs, LEAST_FOR_COMPARISON);
+  if (counts.inconclusive > 0 && cells.some((cell) => countMeasured(keepDecided(cell)) < least))
+    return `a baseline needs ${formatCount(least, 'decided round')} of each configuration, and ${counts.inconclusive} of ${counts.done} could not be decided`;
   // A change that is still in doubt would otherwise become the standard, step by step.
   if (comparison && comparison.outcome !== 'none' && isSameFile(file, comparison.baseline))
     return 'the campaign did not pass its comparison with that file (to accept the change, save it without --baseline)';

@@ -9,6 +9,7 @@ import { freshSeed } from '../../core/random.js';
 import { shownPath } from '../../core/shown-path.js';
 import { writeWhole } from '../../core/output.js';
 import { createCommandDirectory } from '../../run/output/directory.js';
+import { writeLinkedPage } from '../../run/output/links.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import type { Request } from '../request/request.js';
@@ -150,7 +151,7 @@ export async function rewriteSeries(path: string): Promise<SeriesResult> {
 
 async function writeReports(path: string, result: SeriesResult): Promise<void> {
   const page = drawSeriesPage(result, shownPath(path));
-  await writeWhole(join(path, 'report.html'), toHtml(page));
+  await writeLinkedPage(join(path, 'report.html'), toHtml(page));
   await writeWhole(join(path, 'report.md'), toMarkdown(page));
   await writeWhole(join(path, 'rounds.csv'), formatRoundsCsv(result.campaigns.map(asCounted)));
 }

@@ -5,6 +5,7 @@ import { shownPath } from '../../core/shown-path.js';
 import { readUserText } from '../../core/user-text.js';
 import { writeWhole } from '../../core/output.js';
 import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../../run/output/directory.js';
+import { writeLinkedPage } from '../../run/output/links.js';
 import { scenarioArgument } from '../../scenario/file/argument.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
@@ -80,7 +81,7 @@ export class CampaignStore {
   /** Leaves campaign.json as it is. */
   async writeReports(result: CampaignResult): Promise<void> {
     const page = campaignPage(result, await this.scenarioArgument(result), shownPath(this.path));
-    await writeWhole(this.file('report.html'), toHtml(page));
+    await writeLinkedPage(this.file('report.html'), toHtml(page));
     await writeWhole(this.file('report.md'), toMarkdown(page));
     await writeWhole(this.file('rounds.csv'), formatRoundsCsv([asCounted(result)]));
   }

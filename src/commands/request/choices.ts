@@ -62,6 +62,10 @@ export async function resolveChoices(
     ...choices,
     consultRules:
       own || !choices.consultRules ? (scenario) => consultRules(scenario, own, userOptions) : choices.consultRules,
+    ...((own ?? !choices.recordConfiguration) && {
+      recordConfiguration: async (scenario: Scenario) =>
+        (await import('../../rules/question/record-configuration.js')).recordConfiguration(scenario, own),
+    }),
     ...(own && { stack: own.stack.file, userStack: own.stack }),
     ...(options.attach && { needsProxy: true }),
     ...(settings.length > 0 && {

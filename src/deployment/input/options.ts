@@ -45,6 +45,7 @@ export type StackOptions = Omit<
   | 'furtherSettings'
   | 'userOptions'
   | 'consultRules'
+  | 'recordConfiguration'
 > & {
   /** The cluster's files and folders, or a stack file. `stack` is its other name, for one path. */
   config?: readonly string[] | undefined;

@@ -34,7 +34,7 @@ const ORDER = Object.entries({
 
 /** The packages that the judge and the reports may load. Any other one counts as a driver. */
 const HARMLESS_PACKAGES = [
-  ...['zod', 'yaml', 'asciichart', 'picocolors', 'fastest-levenshtein'],
+  ...['zod', 'yaml', 'asciichart', 'picocolors', 'fastest-levenshtein', 'diff'],
   ...['node:crypto', 'node:fs', 'node:os', 'node:path', 'node:url', 'node:util'],
 ];
 

@@ -29,13 +29,7 @@ import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
  * @throws UsageError for a bad file of answers
  */
 export async function applyRules(scenario: Scenario, read: Partial<Input> = {}): Promise<void> {
-  const ofFiles: Input = { ...read, stack: scenario.stack };
-  const input = scenario.userOptions?.set ? applySet(ofFiles) : ofFiles;
-  const answersFile = read.answersFile ?? ANSWERS_FILE;
-  const acceptFile = !input.stack.project && existsSync(answersFile) ? [answersFile] : [];
-  const parts = listUntestedParts(input).map(({ name }) => name);
-  const accepted = await readAcceptances({ acceptFile }, parts);
-  const formed = await formQuestion(scenario, { ...input, answersFile, accepted });
+  const formed = await askRules(scenario, read);
   const question = { ...formed, reachableRtoMs: await findReachableRtoMs(formed) };
   scenario.filesSay = {
     warnings: listFileWarnings(question),
@@ -47,7 +41,18 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
     accepted: listAccepted(question),
   };
   // On a real cluster, each move would be one more switchover.
-  if (scenario.isWorstCase && !input.stack.project) arrangeWorstCase(question);
+  if (scenario.isWorstCase && !scenario.stack.project) arrangeWorstCase(question);
+}
+
+/** Applies the rules to the scenario's cluster, with the user's answers. @throws as applyRules */
+export async function askRules(scenario: Scenario, read: Partial<Input>): Promise<Question> {
+  const ofFiles: Input = { ...read, stack: scenario.stack };
+  const input = scenario.userOptions?.set ? applySet(ofFiles) : ofFiles;
+  const answersFile = read.answersFile ?? ANSWERS_FILE;
+  const acceptFile = !input.stack.project && existsSync(answersFile) ? [answersFile] : [];
+  const parts = listUntestedParts(input).map(({ name }) => name);
+  const accepted = await readAcceptances({ acceptFile }, parts);
+  return formQuestion(scenario, { ...input, answersFile, accepted });
 }
 
 /** Undefined where the run's names are the user's. */

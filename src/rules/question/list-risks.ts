@@ -2,7 +2,7 @@ import { formatRetry, listChoices } from '../../run/output/reproduce.js';
 import type { FileRemark } from '../../scenario/file/files-say.js';
 import { sentence } from '../../core/words.js';
 import type { Situation, Warning } from '../rule.js';
-import { HARMS_OF, isExpectedIn, isRuledOutIn, wouldFail, type Failure } from '../weigh/failure.js';
+import { HARMS_OF, isExpectedIn, isRuledOutIn, showsIn, wouldFail, type Failure } from '../weigh/failure.js';
 import type { Standard } from '../weigh/standard.js';
 import { listBlamedLines } from './blamed-lines.js';
 import { describeFailure } from './classify-failure.js';
@@ -67,6 +67,21 @@ export function findRisk(warning: Warning, question: Question): FileRemark | und
     };
   }
   return undefined;
+}
+
+/** Returns the built-in scenario in which a warning shows; undefined if none does. */
+export function findMeasuringScenario(
+  { symptoms = [], rulesOutIn }: Warning,
+  { scenario, standard }: Question,
+): string | undefined {
+  // No command that breaks the user's own cluster is suggested in passing.
+  if (scenario.stack.project) return undefined;
+  const failures = OTHER_FAILURES.filter((one) => one.scenario !== undefined && canHappen(one, standard));
+  // A rule names the most telling situation first.
+  const wanted = [...symptoms, ...(rulesOutIn ? [{ when: rulesOutIn, unless: [] }] : [])].flatMap((one) =>
+    one.when ? one.when.map((situation) => ({ ...one, when: [situation] })) : [one],
+  );
+  return wanted.flatMap((one) => failures.find((failure) => showsIn(failure, one)) ?? [])[0]?.scenario;
 }
 
 function listOtherFailures({ scenario, standard }: Question): (Failure & OtherFailure)[] {

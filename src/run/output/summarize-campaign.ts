@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { isSince } from '../../cluster/components/patroni/versions.js';
 import { settingLabel } from '../../cluster/components/settings.js';
+import { configurationRecordSchema } from '../../scenario/file/configuration-record.js';
 import { formatObjective, userOptionsSchema } from '../../scenario/file/user-options.js';
 import type { Verdict } from '../../verdict/checks/result.js';
 import { formatProfile } from '../../verdict/report/format.js';
@@ -16,6 +17,7 @@ const settingsSchema = z.record(z.string(), z.union([z.string(), z.number(), z.b
 const roundSchema = z.object({
   directory: z.string(),
   verdict: z.string(),
+  leftOut: z.string().nullish(),
   harnessVersion: z.string().optional(),
   leader: z.object({ before: z.string().nullable(), after: z.string().nullable() }),
   outageLimitMs: z.number().optional(),
@@ -36,6 +38,7 @@ const analysisSchema = z.object({
       minMs: z.number(),
       p50Ms: z.number(),
       maxMs: z.number(),
+      p50Interval: z.object({ low: z.number().nullable(), high: z.number().nullable() }).optional(),
       lowerBounds: z.array(z.string()).optional(),
     }),
   ),
@@ -63,7 +66,13 @@ const storedSchema = z.object({
   cores: z.int(),
   cells: z
     .array(
-      z.object({ name: z.string(), chosen: settingsSchema, settings: settingsSchema, rounds: z.array(roundSchema) }),
+      z.object({
+        name: z.string(),
+        chosen: settingsSchema,
+        settings: settingsSchema,
+        configuration: configurationRecordSchema.optional(),
+        rounds: z.array(roundSchema),
+      }),
     )
     .min(1),
   analysis: z.array(analysisSchema),
@@ -100,9 +109,13 @@ export async function summarizeCampaign(directory: string): Promise<CampaignSumm
       isOfCuts,
       rounds: analysis?.counts.counted ?? 0,
       busyRounds: analysis?.counts.busy ?? 0,
+      undecidedRounds: cell.rounds.filter((round) => round.verdict === 'inconclusive' && round.leftOut === null).length,
+      baseline: findBaselineOutcome(stored, cell),
       figures: found && { ...found, lowerBounds: mayBeOpen ? ['p50Ms', 'maxMs'] : (found.lowerBounds ?? []) },
       limitMs: isOfCuts ? undefined : (stored.userOptions?.rtoMs ?? cell.rounds[0]?.outageLimitMs),
       settings: listSettings(stored, cell),
+      configuration: cell.configuration,
+      set: stored.userOptions?.set,
     });
   }
   return { scenario, startedAt, headline, harnessVersion, recordedBy, versions, configurations };
@@ -115,6 +128,12 @@ function findVerdict({ verdict, cells, comparison }: Stored, { name }: Cell, ana
   const { fail, pass, asked } = analysis.counts;
   if (fail > 0 || outcome === 'regression') return 'fail';
   return pass === asked && outcome === 'none' ? 'pass' : 'inconclusive';
+}
+
+function findBaselineOutcome({ comparison }: Stored, { name }: Cell): Measured['baseline'] {
+  if (!comparison) return undefined;
+  const { outcome } = comparison.cells.find(({ cell }) => cell === name) ?? {};
+  return outcome === 'none' ? 'met' : outcome === 'regression' ? 'missed' : 'undecided';
 }
 
 function findRetraction(stored: Stored, { settings }: Cell, analysis?: Analysis): string | undefined {
@@ -139,9 +158,9 @@ function nameConfiguration({ profile, stackFile, projectOptions, replication }: 
   ].join(', ');
 }
 
-function listSettings(stored: Stored, { settings }: Cell): Record<string, string> {
+function listSettings(stored: Stored, { settings: { stack: _name, ...settings } }: Cell): Measured['settings'] {
   const formatLimit = (ms: number | undefined): string => (ms === undefined ? '' : formatObjective(ms));
-  const all = {
+  return {
     topology: stored.topology,
     ...settings,
     '--rto': formatLimit(stored.userOptions?.rtoMs),
@@ -152,7 +171,6 @@ function listSettings(stored: Stored, { settings }: Cell): Record<string, string
     'writes a second': stored.load.writesPerSecond ?? '',
     cores: stored.cores,
   };
-  return Object.fromEntries(Object.entries(all).map(([name, value]) => [settingLabel(name), `${value}` || 'none']));
 }
 
 /**

@@ -15,6 +15,7 @@ import { makeWorstCase } from './worst-case.js';
 import type { FurtherSetting } from '../../cluster/components/patroni/further-settings.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { UserOptions } from './user-options.js';
+import type { ConfigurationRecord } from './configuration-record.js';
 import { refuseMasked } from './refuse-masked.js';
 
 /** What a command line or a program may choose in the place of a scenario. */
@@ -33,6 +34,8 @@ export interface Choices extends Chosen {
   checksVersions?: boolean;
   /** Adds to the scenario what the rules know of its cluster and its failure (rules/question/apply-rules.ts). */
   consultRules?: ((scenario: Scenario) => Promise<void>) | undefined;
+  /** Returns what a campaign keeps of the user's files, and of the rules' findings (rules/question/record-configuration.ts). */
+  recordConfiguration?: ((scenario: Scenario) => Promise<ConfigurationRecord>) | undefined;
 }
 
 /** What `--routes` says for every route of the topology. */
@@ -44,7 +47,17 @@ const ALL_ROUTES = 'all';
  */
 export async function loadToRun(
   source: string | ScenarioInput,
-  { profile, routes, stack, settings, furtherSettings, userOptions, consultRules, ...chosen }: Choices,
+  {
+    profile,
+    routes,
+    stack,
+    settings,
+    furtherSettings,
+    userOptions,
+    consultRules,
+    recordConfiguration: _record,
+    ...chosen
+  }: Choices,
 ): Promise<Scenario> {
   const userStack = chosen.userStack ?? (stack === undefined ? undefined : await loadStackFile(stack));
   // A run with versions that the command chose is skipped instead, so that its other runs go on.

@@ -3,18 +3,19 @@ import type { Round } from '../campaign.js';
 import { MEASURE_LABELS } from '../format-measures.js';
 import { findOutageLimitMs } from '../limits.js';
 import { measured } from '../measures.js';
-import type { Entry } from './entries.js';
+import { summarize, type Summary } from '../stats/summary.js';
+import { addBaseline, type Entry } from './entries.js';
 
 /** What the chart of a campaign shows, apart from its form. */
 
 /** The parts of an outage in their order, as a DBA would name them. */
 export const PART_LABELS = {
   other: 'outside a failover',
-  detection: 'leader key expires or is released',
-  election: 'election',
-  promotion: 'promotion',
-  routing: 'proxy or address follows',
-  client: 'clients reconnect',
+  detection: MEASURE_LABELS.detection,
+  election: MEASURE_LABELS.election,
+  promotion: MEASURE_LABELS.promotion,
+  routing: MEASURE_LABELS.routing,
+  client: MEASURE_LABELS.client,
   open: 'did not end by itself',
   cut: MEASURE_LABELS.harmlessCut,
 } as const;
@@ -22,8 +23,8 @@ export const PART_LABELS = {
 export type PartName = keyof typeof PART_LABELS;
 
 export interface Bar extends Entry {
-  /** Their sum is the median. */
-  parts: { name: PartName; ms: number }[];
+  /** `ms` is the median of a part. Medians need not add up, so it is drawn as `drawnMs`, whose sum is the median outage. */
+  parts: { name: PartName; ms: number; drawnMs: number }[];
   dots: { round: Round; ms: number; isLowerBound: boolean }[];
   limitMs: number | undefined;
 }
@@ -38,7 +39,7 @@ export interface Chart {
 
 /** Undefined if no round counts, or if none has anything to draw. */
 export function shapeChart(entries: readonly Entry[]): Chart | undefined {
-  const bars = entries.map(shapeBar);
+  const bars = entries.flatMap(addBaseline).map(shapeBar);
   const longestMs = Math.max(0, ...bars.flatMap(({ dots }) => dots.map(({ ms }) => ms)));
   if (longestMs === 0) return undefined;
   // A limit far beyond the outages would squeeze the bars. It is then only written beside them.
@@ -51,26 +52,38 @@ export function shapeChart(entries: readonly Entry[]): Chart | undefined {
   };
 }
 
-function shapeBar(entry: Entry): Bar {
-  const { cell, main, distribution } = entry;
-  const dots = cell.rounds
+function listDots({ cell, main }: Entry): Bar['dots'] {
+  return cell.rounds
     .flatMap((round) => {
       const found = round.leftOut === null && measured(round, main);
       return found ? { round, ms: found.measuredMs, isLowerBound: found.isLowerBound === true } : [];
     })
     .sort((a, b) => a.ms - b.ms);
+}
+
+function shapeBar(entry: Entry): Bar {
+  const { cell, main, distribution } = entry;
   const limitMs = main === 'writeOutage' ? findOutageLimitMs([cell]) : undefined;
-  if (!distribution) return { ...entry, parts: [], dots, limitMs };
-  const whole = main === 'harmlessCut' ? 'cut' : distribution.lowerBounds?.includes('p50Ms') && 'open';
-  // The medians of the phases would not add up to the median outage. The phases of the middle rounds do.
-  const middle = dots.slice(Math.floor((dots.length - 1) / 2), Math.floor(dots.length / 2) + 1).map(splitOutage);
-  const parts: Bar['parts'] = whole
-    ? [{ name: whole, ms: distribution.p50Ms }]
-    : (Object.keys(PART_LABELS) as PartName[]).map((name) => ({
-        name,
-        ms: middle.reduce((sum, one) => sum + (one[name] ?? 0), 0) / middle.length,
-      }));
-  return { ...entry, parts: parts.filter(({ ms }) => ms > 0), dots, limitMs };
+  const bar = { ...entry, dots: listDots(entry), limitMs };
+  if (!distribution?.p50Ms) return { ...bar, parts: [] };
+  const { p50Ms, lowerBounds } = distribution;
+  const medians = summarizeParts(entry).flatMap(({ name, summary }) =>
+    summary.p50Ms > 0 ? { name, ms: summary.p50Ms } : [],
+  );
+  const sumMs = medians.reduce((sum, { ms }) => sum + ms, 0);
+  const whole = main === 'harmlessCut' ? 'cut' : lowerBounds?.includes('p50Ms') ? 'open' : sumMs === 0 && 'other';
+  if (whole) return { ...bar, parts: [{ name: whole, ms: p50Ms, drawnMs: p50Ms }] };
+  return { ...bar, parts: medians.map((part) => ({ ...part, drawnMs: (part.ms * p50Ms) / sumMs })) };
+}
+
+/** The parts of the outages that ended by themselves. The chart and the table of statistics both show these. */
+export function summarizeParts(entry: Entry): { name: PartName; summary: Summary }[] {
+  const ended = entry.main === 'harmlessCut' ? [] : listDots(entry).filter(({ isLowerBound }) => !isLowerBound);
+  const rounds = ended.map(splitOutage);
+  return (Object.keys(PART_LABELS) as PartName[]).flatMap((name) => {
+    const summary = summarize(rounds.map((parts) => ({ value: parts[name] ?? 0 })));
+    return summary && summary.maxMs > 0 ? { name, summary } : [];
+  });
 }
 
 /** The last write before a fault precedes it by up to this long. That is no part of its own. */

@@ -62,7 +62,7 @@ function drawBar({ parts, dots, limitMs }: Bar, room: number, toMs: number, c: C
   const place = (ms: number): number => Math.min(room - 1, Math.floor((ms / toMs) * room));
   const [upper, lower] = [Array<string>(room).fill(' '), Array<string>(room).fill(' ')];
   let fromMs = 0;
-  for (const { name, ms } of parts) {
+  for (const { name, drawnMs: ms } of parts) {
     const [character, color] = STYLES[name];
     upper.fill(c[color](character), Math.round((fromMs / toMs) * room), Math.round(((fromMs + ms) / toMs) * room));
     fromMs += ms;

@@ -30,17 +30,18 @@ ${['other', 'detection', 'election', 'promotion', 'routing', 'client'].map((name
 circle.dot.busy{fill:var(--panel);stroke:var(--soft);stroke-width:1.5}circle.dot.busy.fail{stroke:var(--bad)}
 a:focus .dot,.dot:hover{stroke:var(--ink);stroke-width:2}
 .key.dot{background:var(--soft);border-radius:50%;width:9px;height:9px}.key.dot.busy{background:none;border:1.5px solid var(--soft)}
+header #outage{padding:10px 16px;margin:12px 0}header #outage .legend{margin:4px 0 0}
 .bars+.legend .item{display:inline-block;white-space:normal}
 @media screen and (max-width:720px){.bars .row,.bars.one .row{grid-template-columns:1fr auto;margin-top:8px}
 .bars .strip{grid-column:1/-1;grid-row:2}.bars .value{grid-column:2}.bars .axis{margin:0!important}}
 `;
 
 /** A stacked bar of the median outage for each entry, on one axis from zero, with its rounds and its limit. */
-export function drawChart(entries: readonly Entry[]): Block {
+export function drawChart(entries: readonly Entry[], { isLeading = false } = {}): Block {
   const chart = shapeChart(entries);
   if (!chart) return false;
   return [
-    drawPicture(chart),
+    isLeading ? markup`<section id="outage">${drawPicture(chart)}</section>` : drawPicture(chart),
     { draw: (width, colors) => drawChartLines(chart, width, colors) },
     { only: ['markdown'], blocks: { code: drawChartLines(chart, MARKDOWN_WIDTH, colorsFor(false)), language: 'text' } },
   ];
@@ -58,7 +59,7 @@ ${bars.map((bar) => drawRow(bar, axis))}
 <div class="row axis"><div class="name"></div>${tickLabels(axis, 'seconds')}<div class="value"></div></div></div>
 <p class="legend">${parts.map((name) => key(`part ${name}`, labelPart(name, chart)))}<br>${[
     markup`<span class="item">Each bar is the median.</span> `,
-    key('dot', 'a round, linked to its report'),
+    key('dot', 'a round'),
     hasBusy ? key('dot busy', 'a round on a busy machine') : NOTHING,
     hasLimit ? key('limit', 'limit') : NOTHING,
   ]}</p>`;
@@ -72,12 +73,12 @@ function drawRow(bar: Bar, axis: { fromMs: number; toMs: number; ticks: readonly
   let fromMs = 0;
   const boxes = parts.map((part) => {
     const left = x(fromMs);
-    fromMs += part.ms;
+    fromMs += part.drawnMs;
     return markup`<rect class="part ${part.name}" x="${left}%" width="${(x(fromMs) - left).toFixed(3)}%" y="4"
 height="${BAR_HEIGHT}"><title>${PART_LABELS[part.name]}: ${formatLength(part.ms, part.name === 'open')}</title></rect>`;
   });
   const y = HEIGHT - 10;
-  const circles = dots.map((dot) => drawDot(dot, x(dot.ms), y, campaign.directory));
+  const circles = dots.map((dot) => drawDot(dot, x(dot.ms), y, bar.isBaseline ? null : campaign.directory));
   const median = distribution ? formatStatistic(distribution, 'p50Ms') : 'no round counts';
   const shares = parts.map((part) => `${PART_LABELS[part.name]} ${formatLength(part.ms, part.name === 'open')}`);
   const picture = strip(HEIGHT, `${name || MEASURE_LABELS[main]}: median ${median}; ${shares.join(', ')}`, [

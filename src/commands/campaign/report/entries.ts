@@ -1,4 +1,5 @@
 import type { CampaignResult, Cell, CellComparison, Distribution } from '../campaign.js';
+import { distributionOf } from '../analyse.js';
 import { chooseMain } from '../measures.js';
 import { nameCell } from '../names.js';
 
@@ -14,6 +15,8 @@ export interface Entry {
   main: ReturnType<typeof chooseMain>;
   distribution: Distribution | undefined;
   comparison: CellComparison | undefined;
+  /** Its cell is that of the campaign's baseline. */
+  isBaseline?: true;
 }
 
 export function listEntries(campaigns: readonly Member[]): Entry[] {
@@ -29,6 +32,23 @@ export function listEntries(campaigns: readonly Member[]): Entry[] {
       comparison: comparison?.cells.find((one) => one.cell === cell.name),
     }));
   });
+}
+
+/** Whether the entries are compared with each other, or with a baseline. */
+export function isComparison(entries: readonly Entry[]): boolean {
+  return entries.some(({ campaign }) => campaign.effects.length > 0 || campaign.comparison !== null);
+}
+
+/** An entry as the chart shows it: below the bar of its baseline, if it has one. */
+export function addBaseline(entry: Entry): Entry[] {
+  const { name, main, comparison } = entry;
+  const cell = comparison?.baselineCell;
+  if (!cell) return [entry];
+  const distribution = distributionOf(cell.rounds, main) ?? undefined;
+  return [
+    { ...entry, name: `${name && `${name}, `}baseline`, cell, distribution, isBaseline: true },
+    { ...entry, name: name || 'now' },
+  ];
 }
 
 /** One text if all entries have the same. Otherwise each text follows the configurations or scenarios that have it. */

@@ -7,13 +7,7 @@ import { nameCheck } from '../../../verdict/checks/index.js';
 import { compareVerdicts } from '../../../verdict/report/result/measurements.js';
 import type { Cell, ComparisonOutcome, Effect } from '../campaign.js';
 import { describePhaseOfChange } from '../effects.js';
-import {
-  describeSpread,
-  formatChange,
-  formatShiftInterval,
-  formatStatistic,
-  MEASURE_LABELS,
-} from '../format-measures.js';
+import { describeSpread, formatChange, formatStatistic, MEASURE_LABELS } from '../format-measures.js';
 import type { Told } from '../headline.js';
 import { nameValue } from '../names.js';
 import { findOutageLimitMs, foldLimits, type CampaignLimit } from '../limits.js';
@@ -28,7 +22,7 @@ import type { Entry } from './entries.js';
 export function listMeasurements(entries: readonly Entry[], told: Told): Measurement[] {
   const campaigns = [...new Set(entries.map(({ campaign }) => campaign))];
   const effects = campaigns.flatMap(({ scenario, effects: all }) =>
-    all.flatMap((effect) => measureEffect(effect, campaigns.length > 1 ? scenario : '', all.length > 1, told)),
+    all.flatMap((effect) => measureEffect(effect, campaigns.length > 1 ? scenario : '', all.length > 1)),
   );
   const [only] = entries.length === 1 ? entries : [];
   const rows = [
@@ -74,7 +68,8 @@ function formatShare({ verdict, rounds, of }: CampaignLimit, missed = 'missed'):
 }
 
 /** With several entries, the chart has their figures. */
-function measureOutage({ cell, main, distribution }: Entry, told: Told, hasFigures = true): Measurement[] {
+function measureOutage({ cell, main, distribution, campaign }: Entry, told: Told, hasFigures = true): Measurement[] {
+  const isCompared = campaign.comparison !== null || campaign.effects.length > 0;
   const [found, limitMs] = [findLimit(cell, 'write-outage'), findOutageLimitMs([cell])];
   const figures = hasFigures && distribution;
   const verdicts = {
@@ -93,7 +88,9 @@ function measureOutage({ cell, main, distribution }: Entry, told: Told, hasFigur
       ? 'at worst without end'
       : isWorseThanSeen && duration(worstMs) !== duration(distribution.maxMs) && `at worst ${duration(worstMs)}`,
   ].filter(Boolean);
-  if (found && (found.verdict !== 'pass' || parts.length === 0))
+  // Beside a regression, "as expected" would read as a contradiction.
+  const isPlain = parts.length === 0 && (limitMs !== undefined || !isCompared);
+  if (found && (found.verdict !== 'pass' || isPlain))
     parts.push(found.verdict === 'pass' ? verdicts.pass : verdicts.other);
   if (parts.length === 0) return [];
   // What the settings predict is in the details.
@@ -153,21 +150,25 @@ function measureRejoin({ rounds }: Cell): Measurement[] {
   return timesMs.length === 0 ? [] : [{ name: isOldLeader ? 'old leader' : 'rejoin', verdict: 'pass', text }];
 }
 
-/** "6.38 s shorter (95 % CI …)". A shift whose interval includes zero has no figure. */
-function describeShift(shift: Shift | null | undefined, isTold = false): string {
+type Medians = readonly [beforeMs: number | null | undefined, afterMs: number | null | undefined];
+
+/** "6.38 s shorter": the difference of the medians that the reader sees. The report's folds have the statistics. */
+function describeShift(shift: Shift | null | undefined, [beforeMs, afterMs]: Medians): string {
   if (shift?.interval.low == null) return 'not compared';
-  const interval = `95 % CI ${formatShiftInterval(shift)}`;
-  if (isTold) return interval;
-  const change = excludesZero(shift.interval) ? formatChange(shift.estimate, shift.hasLowerBounds) : 'no change found';
-  return `${change} (${interval})`;
+  const { low, high } = shift.interval;
+  if (!excludesZero(shift.interval)) return 'no change found';
+  const ms = (afterMs ?? NaN) - (beforeMs ?? NaN);
+  // Outside the interval, it could contradict the verdict.
+  const isTypical = !shift.hasLowerBounds && ms >= low && ms <= (high ?? Infinity);
+  return formatChange(isTypical ? ms : shift.estimate, shift.hasLowerBounds);
 }
 
-function measureEffect(effect: Effect, scenario: string, hasOthers: boolean, told: Told): Measurement[] {
-  const { setting, to, measure, changes, isDifferent } = effect;
+function measureEffect(effect: Effect, scenario: string, hasOthers: boolean): Measurement[] {
+  const { setting, to, measure, changes, isDifferent, medians } = effect;
   const name = ['difference', scenario, hasOthers && nameValue(setting, to)].filter(Boolean).join(', ');
   if (isDifferent === null) return hasOthers || scenario ? [{ name, verdict: 'inconclusive', text: 'no answer' }] : [];
-  const text = describeShift(changes[measure], told.effects?.includes(effect));
-  return [{ name, text: [text, isDifferent && describePhaseOfChange(effect)].filter(Boolean).join('; ') }];
+  const text = describeShift(changes[measure], [medians.before?.p50Ms, medians.after?.p50Ms]);
+  return [{ name, text: [text, isDifferent && describePhaseOfChange(effect)].filter(Boolean).join(', ') }];
 }
 
 const VERDICTS = { none: 'pass', regression: 'fail', inconclusive: 'inconclusive' } as const;
@@ -194,14 +195,15 @@ function measureBaseline({ comparison }: Entry, told: Told): Measurement[] {
   const rows = [
     compare('baseline', outageOutcome, comparison.allowedMs, [
       !told.baseline && medians,
-      describeShift(changes[measure]),
+      describeShift(changes[measure], [comparison.baselineP50Ms, comparison.p50Ms]),
+      outageOutcome === 'regression' && describePhaseOfChange(comparison),
     ]),
     ...clients
       .filter(({ change }) => change?.interval.low != null)
       .map(({ name, allowedMs, baselineP50Ms, change, ...client }) =>
         compare(`baseline, ${name}`, client.outageOutcome, allowedMs, [
           `median ${duration(baselineP50Ms)} then`,
-          describeShift(change),
+          describeShift(change, [baselineP50Ms, client.p50Ms]),
         ]),
       ),
   ];

@@ -2,7 +2,7 @@ import { formatCount } from '../../../verdict/report/format.js';
 import type { CampaignResult, Counts } from '../campaign.js';
 import { formatCounts } from '../format-measures.js';
 
-export const NOT_OF_MEDIANS =
+const NOT_OF_MEDIANS =
   'A difference is the typical one between two rounds, so it need not equal the difference of the two medians.';
 
 /** How the differences were found, and why a reader who subtracts two medians gets another figure. */

@@ -1,4 +1,3 @@
-import { PHASES } from '../../../verdict/model/phases.js';
 import { conditionsSection } from '../../../verdict/report/conditions.js';
 import {
   fold,
@@ -11,12 +10,13 @@ import {
   type Document,
   type Section,
 } from '../../../verdict/report/document/model.js';
-import { duration, PHASE_LABELS, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { duration, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import {
   MEASURES,
   type Attempt,
   type CampaignResult,
   type CellComparison,
+  type Distribution,
   type Measure,
   type Round,
 } from '../campaign.js';
@@ -34,16 +34,18 @@ import { summarizeCampaign } from '../headline.js';
 import { nameCell, nameValue } from '../names.js';
 import { asCounted } from '../hosts.js';
 import { findOutageLimitMs } from '../limits.js';
-import { chooseMain } from '../measures.js';
 import { conditionsOfRounds, isBusy } from '../round.js';
 import { describeShortfall, supportsP95 } from '../sample-size.js';
 import { excludesZero } from '../stats/quantile.js';
+import type { Summary } from '../stats/summary.js';
 import type { Shift } from '../stats/shift.js';
 import { clientTable } from './clients.js';
 import { commandOf } from './command.js';
 import { describeCampaignData } from './data.js';
 import { CHART_STYLE, drawChart } from './chart.js';
-import { listEntries, type Entry } from './entries.js';
+import { PART_LABELS, summarizeParts } from './bars.js';
+import { tabulateChanges } from './delta-rows.js';
+import { isComparison, listEntries, type Entry } from './entries.js';
 import { drawCampaign, listOpenRounds } from './result.js';
 import { formatDate, tabulateDifferences } from './setup-rows.js';
 import { describeMethod } from './notes.js';
@@ -54,8 +56,8 @@ import { differencesSection } from '../../../verdict/report/differences.js';
 export const CAMPAIGN_STYLE = `${CHART_STYLE}${STRIP_STYLE}li{margin:0 0 6px}
 #rounds th,#rounds td{overflow-wrap:normal;white-space:nowrap}#rounds th{white-space:normal}
 @media print{#rounds td{white-space:normal;font-size:12px}}
-@media screen and (max-width:720px){#rounds td{white-space:normal;overflow-wrap:anywhere}
-:is(#rounds,#distributions,#effects,#comparison) .stack td{display:inline-block;margin-right:14px}}
+@media screen and (max-width:720px){#rounds td{white-space:normal;overflow-wrap:anywhere}#rounds a{display:inline-block;padding:4px 0}
+:is(#rounds,#distributions,#effects,#comparison) .stack td:not(:empty){display:inline-block;margin-right:14px}}
 `;
 
 /** report.html and report.md. `scenario` is the scenario's argument on the command line. */
@@ -68,7 +70,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
   const details: Section[] = [
     { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
     { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
-    { id: 'distributions', title: 'Statistics and predictions', blocks: distributions(result) },
+    { id: 'distributions', title: 'Statistics and predictions', blocks: distributions(result, entries) },
     { id: 'rounds', title: 'Rounds', blocks: rounds(result) },
     { id: 'data', title: 'Data and recovery work', blocks: describeCampaignData(result) },
     { id: 'hosts', title: 'Hosts', blocks: { list: hosts.map(({ sentence }) => sentence) } },
@@ -81,24 +83,30 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: [strong(result.scenario), ' ', soft(result.title)],
     headline: summary.headline,
-    notes: [measurements, { rows: [...rows, ...setup] }],
+    notes: [drawLeadingChart(entries), measurements, { rows: [...rows, ...setup] }],
     blocks: [
       context,
       differencesSection(result),
       chartSection(entries),
       { id: 'clients', title: 'Clients', blocks: clientTable(result) },
       { id: 'routes', title: 'Routes', blocks: campaignRoutes(result) },
+      tabulateChanges([result]),
       details.map(fold),
     ],
     style: CAMPAIGN_STYLE,
   };
 }
 
-/** The chart, and below it the first rounds that did not pass. */
+/** A comparison has its chart directly below the heading. */
+export function drawLeadingChart(entries: readonly Entry[]): Block {
+  return isComparison(entries) && drawChart(entries, { isLeading: true });
+}
+
+/** Any other report's chart, and the first rounds that did not pass. */
 export function chartSection(entries: readonly Entry[]): Block {
   const isOfCuts = entries.every(({ main }) => main === 'harmlessCut');
   return [
-    {
+    !isComparison(entries) && {
       id: 'outage',
       title: isOfCuts ? 'Longest harmless cut' : 'Where the time went',
       blocks: entries.some(({ distribution }) => distribution) ? drawChart(entries) : soft('No round counts.'),
@@ -127,7 +135,7 @@ function effectsOf(result: CampaignResult): Block {
   const { effects } = result;
   const cells = effects.flatMap(({ setting, from, to, ...effect }) =>
     (effect.noAnswer ? [] : listChanges(effect)).map(({ measure, ...change }) => [
-      measure === chooseMain(result.cells) ? `${nameValue(setting, from)} → ${to}` : '',
+      `${nameValue(setting, from)} → ${to}`,
       MEASURE_LABELS[measure],
       formatShift(change),
       formatShiftInterval(change),
@@ -167,14 +175,36 @@ function comparisonOf(result: CampaignResult): Block {
   ];
 }
 
-function distributions(result: CampaignResult): Block {
-  const { analysis } = result;
+const OF_PARTS =
+  'A part counts only while writes were down, and the medians of the parts need not add up to that of the outage. ' +
+  'rounds.csv has the whole of each phase, from the fault on.';
+
+/** A prediction is of the whole phase. It says nothing about a part that is shorter than that by more than this. */
+const SAME_MS = 500;
+
+/** The totals, the parts of the outage as the chart has them, and the rejoin. */
+function listStatistics(
+  entry: Entry,
+  all: readonly Distribution[],
+): (Summary & Pick<Distribution, 'predicted'> & { name: string })[] {
+  const select = (...measures: Measure[]) =>
+    all
+      .filter(({ measure }) => measures.includes(measure))
+      .map((one) => ({ ...one, name: MEASURE_LABELS[one.measure] }));
+  const parts = summarizeParts(entry).map(({ name, summary }) => {
+    const phase = all.find(({ measure, p50Ms }) => measure === name && p50Ms - summary.p50Ms <= SAME_MS);
+    return { ...summary, name: PART_LABELS[name], predicted: phase?.predicted ?? null };
+  });
+  return [...select('harmlessCut', 'writeOutage', 'downtime'), ...parts, ...select('rejoin')];
+}
+
+function distributions(result: CampaignResult, entries: readonly Entry[]): Block {
   // Beside a limit, a predicted maximum would read as a second, larger worst case.
   const hasLimit = findOutageLimitMs(result.cells) !== undefined;
-  const cells = analysis.flatMap(({ cell, distributions: all }) =>
-    all.map((d, index) => [
-      analysis.length > 1 && index === 0 && nameCell({ name: cell }),
-      MEASURE_LABELS[d.measure],
+  const cells = entries.flatMap((entry, index) =>
+    listStatistics(entry, result.analysis[index]?.distributions ?? []).map((d) => [
+      entries.length > 1 && entry.name,
+      d.name,
       String(d.n),
       formatStatistic(d, 'minMs'),
       formatStatistic(d, 'p50Ms'),
@@ -186,11 +216,9 @@ function distributions(result: CampaignResult): Block {
     ]),
   );
   const measured = numbers('rounds', 'min', 'median', '95 % CI', 'p95', '95 % CI', 'max', 'predicted');
-  const phases = PHASES.map((phase) => `${phase}: ${PHASE_LABELS[phase]}`).join('. ');
-  const hasPhases = analysis.some((one) => one.distributions.some(({ measure }) => measure === 'detection'));
   return [
     { columns: ['settings', '', ...measured], cells },
-    hasPhases && small(`${phases}.`),
+    entries.some((entry) => summarizeParts(entry).length > 1) && small(OF_PARTS),
     soft(describeShortfall(result)),
   ];
 }
@@ -209,7 +237,7 @@ function rounds(result: CampaignResult): Block {
     listRuns(all).map(({ round, label }) => [
       result.cells.length > 1 && nameCell({ name }),
       // A relative link leads nowhere in a pull request.
-      { text: label, href: `${round.directory}/report.html`, markdownHref: null },
+      { text: `round ${label}`, href: `${round.directory}/report.html`, markdownHref: null },
       verdictMark(round.verdict),
       round.harmlessCut !== undefined && duration(round.harmlessCut.longestMs),
       formatRoundOutages(round),
@@ -223,7 +251,7 @@ function rounds(result: CampaignResult): Block {
   const injection = numbers('share of loop_wait', 'after the last HA cycle', 'seed');
   const columns = [
     'settings',
-    'round',
+    '',
     'verdict',
     ...numbers('harmless cut', 'write outage'),
     'machine',

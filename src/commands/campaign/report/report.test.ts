@@ -65,7 +65,7 @@ describe('the page of a campaign', () => {
   it('shows the comparison first, with what differs besides', () => {
     const page = toHtml(campaignPage(compared));
     expect(compared.headline).toMatch(
-      /^Regression: writes were down for 2[67]\.\d s .*, against 22\.8 s in the baseline\.$/,
+      /^Regression: writes were down for 2[67]\.\d s, instead of 22\.8 s in the baseline\.$/,
     );
     expect(page).toMatch(/<b class="fail">Regression: writes were down/);
     expect(page).toContain('The baseline was measured on 8 cores, this on 2');

@@ -12,9 +12,10 @@ import { isUndecided } from '../undecided.js';
 import { listAdviceRows } from './advice.js';
 import { formatComparison } from './command.js';
 import { warnOfShortTimers } from './configurations.js';
+import { listDeltaRows } from './delta-rows.js';
 import type { Entry, Member } from './entries.js';
 import { listMeasurements } from './measurements.js';
-import { describeTally, listCaveats, NOT_OF_MEDIANS } from './notes.js';
+import { describeTally, listCaveats } from './notes.js';
 import { describeContext, listSetupRows } from './setup-rows.js';
 import { lacksCluster } from '../round.js';
 import { firstLine } from '../../../core/errors.js';
@@ -51,13 +52,13 @@ export function drawCampaign(
   const warnings = campaigns.flatMap((campaign) => [
     describeState(campaign),
     ...(campaign.comparison?.warnings ?? []).map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`),
-    campaign.effects.some(({ isDifferent }) => isDifferent) && NOT_OF_MEDIANS,
     ...listCaveats(campaign),
     warnOfShortTimers(campaign),
   ]);
   return {
     measurements: { measurements: listMeasurements(entries, told) },
     rows: [
+      ...listDeltaRows(campaigns),
       ...listAdviceRows(
         entries.map(({ cell }) => cell),
         context.packageFolder,

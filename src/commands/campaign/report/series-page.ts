@@ -4,15 +4,17 @@ import { conditionsSection } from '../../../verdict/report/conditions.js';
 import { fold, small, soft, strong, verdictMark, type Document } from '../../../verdict/report/document/model.js';
 import { VERDICT_LABELS } from '../../../verdict/report/format.js';
 import type { CampaignResult, Effect } from '../campaign.js';
-import { describeChange, formatChange, formatStatistic } from '../format-measures.js';
+import { formatStatistic } from '../format-measures.js';
 import { summarizeCampaign, type Summary } from '../headline.js';
-import { nameValue } from '../names.js';
+import { quoteValue } from '../names.js';
 import { asCounted } from '../hosts.js';
 import { conditionsOfRounds } from '../round.js';
 import type { SeriesResult } from '../series.js';
+import { describeNewRisks } from '../comparison-heading.js';
+import { tabulateChanges } from './delta-rows.js';
 import { listEntries } from './entries.js';
 import { describeMethod } from './notes.js';
-import { CAMPAIGN_STYLE, chartSection } from './page.js';
+import { CAMPAIGN_STYLE, chartSection, drawLeadingChart } from './page.js';
 import { drawCampaign } from './result.js';
 import { tabulateDifferences } from './setup-rows.js';
 
@@ -40,8 +42,8 @@ export function summarizeSeries(campaigns: readonly CampaignResult[]): Summary {
     const isNews = one.verdict !== 'pass' && !own.told.outage;
     return [...(isNews ? [own.headline] : []), ...own.notes].map((text) => `${one.scenario}: ${text}`);
   });
-  const told = { effects: problems.length === 0 ? (groups[0] ?? []).map(({ effect }) => effect) : [] };
-  return { headline, details: details.join(' '), told, notes: [...problems.slice(1), ...ofEach] };
+  const text = [headline, describeNewRisks(campaigns)].filter(Boolean).join(' ');
+  return { headline: text, details: details.join(' '), told: {}, notes: [...problems.slice(1), ...ofEach] };
 }
 
 function describeEffects(all: readonly { effect: Effect; scenario: string }[]): string {
@@ -49,20 +51,18 @@ function describeEffects(all: readonly { effect: Effect; scenario: string }[]): 
   const name = (isDifferent: boolean | null): string =>
     formatList(effects.filter((one) => one.isDifferent === isDifferent).map(({ scenario }) => scenario));
   const found = effects.filter(({ isDifferent }) => isDifferent);
-  const changes = found
-    .filter(({ measure }) => measure !== 'harmlessCut')
-    .map(
-      ({ scenario, measure, changes: { [measure]: shift } }) =>
-        `${formatChange(shift?.estimate ?? 0, shift?.hasLowerBounds)} in ${scenario}`,
-    );
+  const formatMedians = ({ medians: { before, after } }: Effect): string =>
+    `${formatStatistic(after, 'p50Ms')} instead of ${formatStatistic(before, 'p50Ms')}`;
+  const cuts = found.filter(({ measure }) => measure === 'harmlessCut');
+  const changes = found.filter((one) => !cuts.includes(one)).map((one) => `${formatMedians(one)} in ${one.scenario}`);
   const clauses = [
-    changes.length > 0 && `writes were down ${formatList(changes)}`,
-    ...found.map(({ changes: { harmlessCut } }) => harmlessCut && describeChange('harmlessCut', harmlessCut)),
+    changes.length > 0 && `writes were down for ${formatList(changes)}`,
+    ...cuts.map((one) => `the longest harmless cut was ${formatMedians(one)}`),
     name(false) !== '' && `no difference was found in ${name(false)}`,
     name(null) !== '' && `there is no answer in ${name(null)}`,
   ];
   const [{ setting, from, to }] = effects as [Effect & { scenario: string }];
-  return `With ${nameValue(setting, to)} instead of ${from}, ${clauses.filter(Boolean).join('; ')}.`;
+  return `With ${quoteValue(setting, to)} instead of ${setting === 'stack' ? quoteValue(setting, from) : from}, ${clauses.filter(Boolean).join('; ')}.`;
 }
 
 function describeRange(campaigns: readonly CampaignResult[]): string {
@@ -99,7 +99,7 @@ export function drawSeriesPage({ verdict, campaigns: all }: SeriesResult, direct
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: soft(`Timing report of ${campaigns.length} failures`),
     headline: summary.headline,
-    notes: [measurements, { rows: [...rows, ...setup] }],
+    notes: [drawLeadingChart(entries), measurements, { rows: [...rows, ...setup] }],
     blocks: [
       context,
       chartSection(entries),
@@ -109,6 +109,7 @@ export function drawSeriesPage({ verdict, campaigns: all }: SeriesResult, direct
         title: 'Comparisons',
         blocks: sentences.length > 0 && [{ list: sentences }, small(describeMethod(campaigns))],
       }),
+      tabulateChanges(campaigns),
       fold(tabulateDifferences(entries)),
       fold(conditionsSection({ conditions: conditionsOfRounds({ cells: entries.map(({ cell }) => cell) }) })),
     ],

@@ -39,16 +39,20 @@ export function routeStrips(routes: readonly RouteDistribution[], rounds: readon
 <div class="row axis"><div class="name"></div>${tickLabels({ ...window, ticks }, 'seconds')}<div class="value"></div></div></div>`;
 }
 
-/** A round as a dot at `x` percent, linked to its report. Three heights keep equal values from hiding each other. */
+/**
+ * A round as a dot at `x` percent, linked to its report. Three heights keep equal values from hiding each other.
+ * `directory` is that of its campaign; null for a round of a baseline, whose report is elsewhere.
+ */
 export function drawDot(
   { round, ms, isLowerBound }: { round: Round; ms: number; isLowerBound: boolean },
   x: number,
   y: number,
-  directory?: string,
+  directory?: string | null,
 ): Markup {
   const busy = isBusy(round) ? ' busy' : '';
   const title = `round ${round.round}: ${formatLength(ms, isLowerBound)}, ${VERDICT_LABELS[round.verdict]}${busy && ', busy machine'}`;
   const href = encodePath([directory, round.directory, 'report.html'].filter(Boolean).join('/'));
-  return markup`<a href="${href}" aria-label="${title}"><circle class="dot ${round.verdict}${busy}" cx="${x}%"
-cy="${y + ((round.round % 3) - 1) * 3}" r="4"><title>${title}</title></circle></a>`;
+  const dot = markup`<circle class="dot ${round.verdict}${busy}" cx="${x}%"
+cy="${y + ((round.round % 3) - 1) * 3}" r="4"><title>${title}</title></circle>`;
+  return directory === null ? dot : markup`<a href="${href}" aria-label="${title}">${dot}</a>`;
 }

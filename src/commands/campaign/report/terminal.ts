@@ -16,7 +16,7 @@ import { nameCell } from '../names.js';
 import { drawChart } from './chart.js';
 import { clientTable } from './clients.js';
 import { describeCampaignData } from './data.js';
-import { listEntries, type Member } from './entries.js';
+import { isComparison, listEntries, type Member } from './entries.js';
 import { drawCampaign, listOpenRounds } from './result.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 import { summarizeSeries } from './series-page.js';
@@ -55,10 +55,10 @@ function renderSummary(
   const word = VERDICT_LABELS[summary.verdict];
   const [first = '', ...more] = wrap(`${word}${summary.subject}: ${summary.headline}`, width);
   const only = campaigns.length === 1 ? campaigns : [];
+  const chart = lines(drawChart(entries));
   return joinGroups([
     [c.bold(painter(summary.verdict, c)(word)) + first.slice(word.length), ...more],
-    lines(measurements),
-    lines(drawChart(entries)),
+    ...(isComparison(entries) ? [chart, lines(measurements)] : [lines(measurements), chart]),
     ...only.flatMap((result) => [
       ...result.analysis.map(({ cell: name, routes = [] }) => routeLines(nameCell({ name }), routes, width, c)),
       lines(clientTable(result)),

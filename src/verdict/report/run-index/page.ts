@@ -4,7 +4,7 @@ import type { Block, Card, Document, Section, Span } from '../document/model.js'
 import { count, duration, formatCount, formatVersions, VERDICT_LABELS } from '../format.js';
 import { listServiceChecklists } from '../service-checklist.js';
 import { TREND_STYLE } from '../trend/chart.js';
-import { drawSeries, listNewestCampaigns } from '../trend/section.js';
+import { drawSeries, labelIndex, listNewestCampaigns } from '../trend/section.js';
 import type { Cell } from './cells.js';
 import { describeActions, listItems } from './checklist.js';
 import { isCore, nameRow, tabulatePromises } from './promises.js';
@@ -37,11 +37,12 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Do
     columns: ['versions', 'profile', 'machine', 'kept up', ...numbers('runs')],
     cells: surroundings(index).map((one) => [one.versions, one.profile, one.machine, one.keptUp, count(one.runs)]),
   };
+  const badge = labelIndex(verdict, series);
   const results = rows.map(({ result }) => result);
   const name = isAcceptanceTest(results) ? `Patroni acceptance test, ${formatCount(rows.length, 'run')}` : '';
   return {
-    title: `${VERDICT_LABELS[verdict]} ${name || (rows.length === 0 && series.length > 0 ? 'campaigns' : formatCount(rows.length, 'run'))}`,
-    verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
+    title: `${badge.label} ${name || (rows.length === 0 && series.length > 0 ? 'campaigns' : formatCount(rows.length, 'run'))}`,
+    verdict: badge,
     subject: [
       name && [strong(name), ' '],
       soft([describeSpan(index), ...formatStamp(stamp)].filter(Boolean).join(' · ')),
@@ -54,7 +55,7 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Do
       listServiceChecklists(rows, (row) => linkToRun(row)),
       openRuns(index),
       listNewestCampaigns(series),
-      series.map((one, place) => one.points.length > 1 && drawSeries(one, place)),
+      series.map((one, place) => one.points.length > 1 && drawSeries(one, place, series)),
       gaps.map(({ path, why }) => small(`${path} is in no trend. Its ${why}`)),
       groups.map((one, place) => group(one, place, rows)),
       listDifferences(results),

@@ -3,7 +3,7 @@ import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { tickLabel, ticksOf } from '../shape/window.js';
 import { anchor, strip } from '../svg/lane.js';
 import type { Point } from './series.js';
-import { formatChanges, formatFigure, formatStart, labelVerdict } from './words.js';
+import { chooseTone, formatChanges, formatFigure, formatStart, labelVerdict } from './words.js';
 
 const HEIGHT = 190;
 const TOP = 12;
@@ -21,10 +21,10 @@ export const TREND_STYLE = `
 .key.median.inconclusive{background:var(--warn)}.key.range{background:var(--predicted-line);width:2px;height:12px}
 .key.change{background:none;border-left:2px dashed var(--warn);border-radius:0;width:2px;height:12px}
 .key.level{background:var(--ink);height:2px;vertical-align:middle}.trend+.legend{margin-bottom:14px}
-:is([id^=trend],#campaigns) :is(td,th):is(.n,.w){white-space:nowrap}[id^=trend] :is(td,th):nth-child(-n+5){width:1%;padding-right:22px}
+:is([id^=trend],#campaigns) :is(td,th):is(.n,.w){white-space:nowrap}[id^=trend] :is(td,th):nth-child(-n+6){width:1%;padding-right:22px}
 [id^=trend] details{margin-top:8px}#campaigns td:nth-child(2){min-width:150px}
 @media screen and (max-width:720px){:is([id^=trend],#campaigns) .stack td:is(.n,.w){display:inline-block;width:auto;padding-right:12px}
-:is([id^=trend],#campaigns) .stack td:not(.n)::before{display:none}[id^=trend] .stack td.w:nth-child(2){width:45%}}
+:is([id^=trend],#campaigns) .stack td:not(.n,:nth-child(6))::before{display:none}#campaigns .stack td:not(.n)::before{display:none}[id^=trend] .stack td.w:nth-child(2){width:45%}}
 `;
 
 interface Scale {
@@ -93,11 +93,11 @@ y2="${y(after.figures.p50Ms)}"/>`;
 }
 
 function drawMedian(point: Point, index: number, { x, y, radius }: Scale): Markup {
-  const { figures, verdict, path, hasReport } = point;
+  const { figures, path, hasReport } = point;
   if (!figures) return NOTHING;
   const figuresText = `median ${formatFigure(point, 'p50Ms')}, maximum ${formatFigure(point, 'maxMs')}`;
   const shape = isOpen(point, 'p50Ms') ? markup`<path d="M0-9 6 2H-6z"/>` : markup`<circle r="${radius}"/>`;
-  const dot = markup`<svg class="point ${verdict}" x="${x(index + 0.5)}"
+  const dot = markup`<svg class="point ${chooseTone(point)}" x="${x(index + 0.5)}"
 y="${y(figures.p50Ms)}"><title>${formatStart(point)}: ${labelVerdict(point)}, ${figuresText}</title>${shape}</svg>`;
   // The table has the same links for the keyboard.
   return hasReport ? markup`<a href="${encodePath(path)}/report.html" tabindex="-1">${dot}</a>` : dot;
@@ -120,13 +120,17 @@ y="${HEIGHT - 5}" text-anchor="${anchor(x)}">${isOneDay ? start.slice(11) : star
 function drawLegend(points: readonly Point[], hasLimit: boolean): Markup {
   const key = (isShown: boolean, kind: string, text: string): Markup =>
     isShown ? markup`<span class="item"><span class="key ${kind}"></span> ${text}</span> ` : NOTHING;
-  const has = (...verdicts: string[]): boolean => points.some(({ verdict }) => verdicts.includes(verdict));
+  const has = (...verdicts: string[]): boolean => points.some((point) => verdicts.includes(chooseTone(point)));
+  const amber = [
+    ...(points.some(({ verdict, step }) => verdict === 'pass' && step?.isWorse) ? ['worse than before'] : []),
+    ...(points.some(({ verdict }) => verdict === 'inconclusive') ? ['undecided'] : []),
+  ];
   const hasChanges = points.some(({ changes }) => changes.length > 0);
   const hasOpen = points.some((point) => isOpen(point, 'maxMs'));
   return markup`<p class="legend">${[
     key(true, 'median', 'median'),
     key(has('fail', 'error'), 'median fail', 'failed'),
-    key(has('inconclusive'), 'median inconclusive', 'undecided'),
+    key(has('inconclusive'), 'median inconclusive', amber.join(' or ')),
     key(true, 'range', 'shortest to longest round'),
     key(hasLimit, 'level', 'limit'),
     key(hasChanges, 'change', 'settings or versions changed'),

@@ -1,18 +1,31 @@
+import { formatList } from '../../../core/words.js';
+import type { Verdict } from '../../checks/result.js';
 import { coded, footnote, numbers, small, soft, verdictMark } from '../document/model.js';
 import type { Block, Section, Span, Table } from '../document/model.js';
-import { count, formatCount, formatVersions } from '../format.js';
+import { count, formatCount, formatVersions, VERDICT_LABELS } from '../format.js';
 import { Markup } from '../html/escape.js';
 import { inReport } from '../result/lines.js';
 import { askToRepeat } from '../retracted.js';
 import { drawTrend } from './chart.js';
 import type { Point, Series } from './series.js';
-import { formatChanges, formatFigure, formatStart, labelVerdict } from './words.js';
+import {
+  chooseTone,
+  describeWorsening,
+  formatStep,
+  formatChanges,
+  formatFigure,
+  formatStart,
+  labelVerdict,
+  nameWorse,
+} from './words.js';
 
 /** A page folds the older rows, and a terminal leaves them out. */
 const OPEN_ROWS = 7;
 
 const STARTED = { title: 'started (UTC)', whole: true };
 const VERDICT = { title: 'verdict', whole: true };
+const BASELINE = { title: 'baseline', whole: true };
+const BASELINE_TONES = { met: 'pass', missed: 'fail', undecided: 'inconclusive' } as const;
 const RETRACTED = 'RETRACTED: it passed, but a later release of patroni-chaos found that such a pass could be wrong.';
 
 /** The campaigns that count, each with its result. */
@@ -29,7 +42,7 @@ export function listNewestCampaigns(all: readonly Series[]): Section {
     const isTold = all.slice(0, index).some((other) => other.newest.path === newest.path);
     const result = retraction === undefined ? coded(headline) : `Repeat this campaign. ${retraction}`;
     return [
-      verdictMark(newest.verdict, labelVerdict(newest)),
+      verdictMark(chooseTone(newest), labelVerdict(newest)),
       [link(newest, scenario), small(configuration)],
       hasFigures && formatFigure(newest, 'p50Ms'),
       hasFigures && formatFigure(newest, 'maxMs'),
@@ -46,18 +59,25 @@ export function listNewestCampaigns(all: readonly Series[]): Section {
 }
 
 /** The chart of a series, and a row for each of its campaigns, newest first. */
-export function drawSeries({ scenario, configuration, points, newest }: Series, place: number): Section {
+export function drawSeries(
+  { scenario, configuration, points, newest, worsened }: Series,
+  place: number,
+  all: readonly Series[],
+): Section {
+  const isInHeadline = all.filter((one) => one.worsened).length === 1;
   const rows = points.toReversed();
   const older = rows.slice(OPEN_ROWS);
   // A terminal's table has no room for them.
   const changes = rows
     .slice(0, OPEN_ROWS)
-    .map((point) => point.changes.length > 0 && `Changed on ${formatStart(point)}: ${formatChanges(point)}`);
+    .filter((point) => point !== worsened && (point.changes.length > 0 || point.step))
+    .map((point) => `${formatStart(point)}: ${describeNews(point).join('. ')}`);
   const measure = newest.isOfCuts ? 'longest harmless cut' : 'write outage';
   return {
     id: `trend-${place + 1}`,
     title: [scenario, ' ', soft(`on ${configuration}: ${measure}`)],
     blocks: [
+      worsened && !isInHeadline && { text: describeWorsening(worsened), style: 'callout', tone: 'inconclusive' },
       points.length > 1 && new Markup(() => drawTrend(points)),
       tabulate(rows.slice(0, OPEN_ROWS)),
       {
@@ -74,38 +94,72 @@ export function drawSeries({ scenario, configuration, points, newest }: Series, 
 function tabulate(points: readonly Point[]): Table {
   const cells = points.map((point): Block[] => [
     link(point, formatStart(point)),
-    verdictMark(point.verdict, labelVerdict(point)),
+    verdictMark(chooseTone(point), labelVerdict(point)),
     formatFigure(point, 'p50Ms'),
     formatFigure(point, 'maxMs'),
     `${count(point.rounds)}${point.busyRounds > 0 ? ` (${count(point.busyRounds)} busy)` : ''}`,
+    point.baseline ? { text: point.baseline, tone: BASELINE_TONES[point.baseline] } : soft('none'),
     inReport([
-      point.changes.length > 0 && { text: `Changed: ${formatChanges(point)}`, tone: 'inconclusive' },
+      describeNews(point).map((text) => ({ text, tone: point.step?.isWorse ? 'inconclusive' : undefined })),
       point.campaign.versions ? small(formatVersions(point.campaign.versions)) : false,
     ]),
   ]);
-  const columns = [STARTED, VERDICT, ...numbers('median', 'maximum', 'rounds'), 'versions'];
+  const columns = [STARTED, VERDICT, ...numbers('median', 'maximum', 'rounds'), BASELINE, 'changes and versions'];
   return { columns, cells };
+}
+
+function describeNews(point: Point): string[] {
+  return [
+    ...(point.step ? [`Median ${formatStep(point)} than before`] : []),
+    ...(point.changes.length > 0 ? [`Changed: ${formatChanges(point)}`] : []),
+  ];
 }
 
 function link({ path, hasReport }: Point, text: string): Span {
   return { text, href: hasReport ? `${path}/report.html` : undefined };
 }
 
-/** How the campaigns went, for the headline of an index. */
+/** How the campaigns went, for the headline of an index. What has got worse comes first. */
 export function describeCampaigns(all: readonly Series[]): string {
   const [only, ...others] = all;
   if (!only) return '';
-  const passed = count(all.filter(({ newest }) => newest.verdict === 'pass').length);
+  const worsened = all.flatMap((series) => series.worsened ?? []);
   const retracted = all.filter(({ newest }) => newest.retraction !== undefined).length;
-  const repeat = retracted === 0 ? '' : ` ${askToRepeat(retracted, 'campaign')}`;
-  if (others.length > 0) return `The newest campaign passed in ${passed} of ${count(all.length)} series.${repeat}`;
-  const { points, newest } = only;
+  const passed = count(all.filter(({ newest }) => newest.verdict === 'pass').length);
+  const names = formatList([...new Set(worsened.map(({ campaign }) => campaign.scenario))]);
+  return [
+    worsened.length > 1
+      ? `${count(worsened.length)} series got worse, of ${names}.`
+      : worsened.map(describeWorsening).join(),
+    others.length > 0
+      ? `The newest campaign passed in ${passed} of ${count(all.length)} series.`
+      : describeNewest(only),
+    retracted > 0 && askToRepeat(retracted, 'campaign'),
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function describeNewest({ points, newest, worsened }: Series): string {
+  const { verdict, baseline, figures, isOfCuts } = newest;
   const before = points.at(-2);
-  if (!before) return `${passed} of 1 campaign passed.${repeat}`;
-  const outcome = { pass: 'passed', fail: 'failed', error: 'ended with an error' }[newest.verdict as string];
+  if (!before) return `${verdict === 'pass' ? 1 : 0} of 1 campaign passed.`;
+  const outcome = {
+    pass: baseline === 'met' ? 'met its baseline' : 'passed, without a baseline',
+    fail: baseline === 'missed' ? 'missed its baseline' : 'failed',
+    error: 'ended with an error',
+  }[verdict as string];
+  const what = isOfCuts ? 'The longest harmless cut was' : 'Writes were down for';
   const medians =
-    newest.figures && before.figures
-      ? ` Its median is ${formatFigure(newest, 'p50Ms')}, after ${formatFigure(before, 'p50Ms')} in the one before.`
+    figures && before.figures && !worsened
+      ? ` ${what} ${formatFigure(newest, 'p50Ms')}, after ${formatFigure(before, 'p50Ms')} in the one before.`
       : '';
-  return `The newest of ${count(points.length)} campaigns ${outcome ?? 'is inconclusive'}.${medians}${repeat}`;
+  return `The newest of ${count(points.length)} campaigns ${outcome ?? 'is inconclusive'}.${medians}`;
+}
+
+/** The verdict of an index, unless it is a pass that would hide a series which has got worse. */
+export function labelIndex(verdict: Verdict, all: readonly Series[]): { label: string; tone: Verdict } {
+  const worsened = all.flatMap((series) => series.worsened ?? []);
+  if (verdict !== 'pass' || worsened.length === 0) return { label: VERDICT_LABELS[verdict], tone: verdict };
+  return { label: nameWorse(worsened.some(({ isOfCuts }) => isOfCuts)), tone: 'inconclusive' };
 }

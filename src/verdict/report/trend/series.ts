@@ -3,6 +3,12 @@ import type { VersionStamp } from '../../../core/harness-version.js';
 import { grouped } from '../../../core/grouped.js';
 import type { RunResult } from '../../explain/run-result.js';
 import type { Verdict } from '../../checks/result.js';
+import {
+  formatConfigurationChange,
+  listConfigurationChanges,
+  type ComparedConfiguration,
+} from '../changed-configuration.js';
+import { findStep, isEvidence, type Step } from './steps.js';
 
 /** A stored campaign. Its path is relative to the index. */
 export interface FoundCampaign {
@@ -22,7 +28,7 @@ export interface CampaignSummary extends VersionStamp {
 }
 
 /** What a campaign has measured on one configuration. */
-export interface Measured {
+export interface Measured extends ComparedConfiguration {
   name: string;
   verdict: Verdict;
   /** Why its pass proves nothing. Its verdict is inconclusive then. */
@@ -33,24 +39,29 @@ export interface Measured {
   rounds: number;
   /** The rounds on a busy machine, which can lengthen an outage. */
   busyRounds: number;
+  undecidedRounds: number;
   figures?: Figures | undefined;
+  /** Absent if it had no baseline. */
+  baseline?: 'met' | 'missed' | 'undecided' | undefined;
   limitMs?: number | undefined;
-  /** The cluster's settings, and whatever else can change the figures, by the name that a user knows. */
-  settings: Readonly<Record<string, string>>;
 }
 
 interface Figures {
   minMs: number;
   p50Ms: number;
   maxMs: number;
+  /** 95 %; an end is null for too few rounds. */
+  p50Interval?: { low: number | null; high: number | null } | undefined;
   /** The figures that an outage which did not end by itself can raise. */
   lowerBounds: readonly string[];
 }
 
 /** One campaign of a series. */
 export interface Point extends FoundCampaign, Measured {
-  /** What differs from the campaign before: "ttl 20 → 30". */
+  /** What differs from the campaign before: "ttl 20 → 30 (patroni.yml:9)". */
   changes: string[];
+  /** Against the last campaign before it whose figures count. `changes` are all since that one. */
+  step?: (Step & { changes: string[] }) | undefined;
 }
 
 /** The campaigns of one scenario on one configuration. The newest one counts. */
@@ -60,6 +71,8 @@ export interface Series {
   /** Oldest first. */
   points: Point[];
   newest: Point;
+  /** The last campaign that got worse, unless the newest one is as good as before it. */
+  worsened?: Point | undefined;
 }
 
 export function listSeries(campaigns: readonly FoundCampaign[]): Series[] {
@@ -71,9 +84,17 @@ export function listSeries(campaigns: readonly FoundCampaign[]): Series[] {
   return [...grouped(all, ({ campaign, name }) => `${campaign.scenario}\n${name}`)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, same]) => {
-      const points = addChanges(same);
+      const points = addSteps(addChanges(same));
       const newest = points.at(-1);
-      return newest ? { scenario: newest.campaign.scenario, configuration: newest.name, points, newest } : [];
+      return newest
+        ? {
+            scenario: newest.campaign.scenario,
+            configuration: newest.name,
+            points,
+            newest,
+            worsened: findWorsened(points),
+          }
+        : [];
     });
 }
 
@@ -82,15 +103,31 @@ function addChanges(all: readonly Omit<Point, 'changes'>[]): Point[] {
   return all.map((point, index) => {
     const before = all[index - 1];
     const versions = listVersions(point.campaign);
-    // Another release records other settings, so one that only comes or goes proves no change.
     const isSameRelease = before?.campaign.harnessVersion === point.campaign.harnessVersion;
     const changes = [
-      ...listChanges(before?.settings ?? point.settings, point.settings, isSameRelease ? 'unset' : undefined),
-      ...listChanges(knownVersions, versions),
+      ...listConfigurationChanges(before ?? point, point, isSameRelease).map(formatConfigurationChange),
+      ...listChangedVersions(knownVersions, versions),
     ];
     knownVersions = { ...knownVersions, ...versions };
     return { ...point, changes };
   });
+}
+
+function addSteps(points: readonly Point[]): Point[] {
+  return points.map((point, index) => {
+    const from = points.slice(0, index).findLastIndex(isEvidence);
+    const before = points[from];
+    const step = before && findStep(before, point);
+    const changes = points.slice(from + 1, index + 1).flatMap((one) => one.changes);
+    return step ? { ...point, step: { ...step, changes } } : point;
+  });
+}
+
+function findWorsened(points: readonly Point[]): Point | undefined {
+  const counted = points.filter(isEvidence);
+  const index = counted.findLastIndex(({ step }) => step?.isWorse);
+  const [before, newest] = [counted[index - 1], counted.at(-1)];
+  return before && newest && findStep(before, newest)?.isWorse ? counted[index] : undefined;
 }
 
 function listVersions({ versions, harnessVersion, recordedBy }: CampaignSummary): Record<string, string> {
@@ -102,10 +139,8 @@ function listVersions({ versions, harnessVersion, recordedBy }: CampaignSummary)
   };
 }
 
-/** Without a word for an `absent` value, only the values that both sides have are compared. */
-function listChanges(before: Measured['settings'], after: Measured['settings'], absent?: string): string[] {
-  return Object.keys({ ...after, ...before }).flatMap((name) => {
-    const [from, to] = [before[name] ?? absent, after[name] ?? absent];
-    return from === undefined || to === undefined || from === to ? [] : `${name} ${from} → ${to}`;
-  });
+function listChangedVersions(before: Record<string, string>, after: Record<string, string>): string[] {
+  return Object.entries(after).flatMap(([name, to]) =>
+    (before[name] ?? to) === to ? [] : `${name} ${before[name]} → ${to}`,
+  );
 }

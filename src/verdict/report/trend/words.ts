@@ -1,4 +1,5 @@
-import { VERDICT_LABELS } from '../format.js';
+import type { Verdict } from '../../checks/result.js';
+import { duration, VERDICT_LABELS } from '../format.js';
 import { formatLength } from '../lower-bounds.js';
 import type { Point } from './series.js';
 
@@ -14,11 +15,40 @@ export function formatStart({ campaign }: Point): string {
   return campaign.startedAt.slice(0, 16).replace('T', ' ');
 }
 
-export function labelVerdict({ retraction, verdict }: Point): string {
-  return retraction === undefined ? VERDICT_LABELS[verdict] : 'RETRACTED';
+/** A pass that is worse than the campaign before it has a word and a colour of its own. */
+export function labelVerdict({ retraction, verdict, step, isOfCuts }: Point): string {
+  if (retraction !== undefined) return 'RETRACTED';
+  return verdict === 'pass' && step?.isWorse ? nameWorse(isOfCuts) : VERDICT_LABELS[verdict];
 }
 
-export function formatChanges({ changes }: Point): string {
+export function nameWorse(isOfCuts: boolean): string {
+  return isOfCuts ? 'WORSE' : 'SLOWER';
+}
+
+export function chooseTone({ verdict, step }: Point): Verdict {
+  return verdict === 'pass' && step?.isWorse ? 'inconclusive' : verdict;
+}
+
+/** "8.92 s longer"; empty if the median is as before. */
+export function formatStep({ step, figures }: Point): string {
+  if (!step) return '';
+  const isLonger = step.toMs > step.fromMs;
+  const bound = isLonger && figures?.lowerBounds.includes('p50Ms') ? 'at least ' : '';
+  return `${bound}${duration(Math.abs(step.toMs - step.fromMs))} ${isLonger ? 'longer' : 'shorter'}`;
+}
+
+/** When a campaign got worse, by how much, and after which change. */
+export function describeWorsening(point: Point): string {
+  const { campaign, isOfCuts, step, busyRounds } = point;
+  const what = isOfCuts ? 'the longest harmless cut was' : 'writes were down for';
+  const medians = `${formatFigure(point, 'p50Ms')} instead of ${duration(step?.fromMs)} (${formatStep(point)})`;
+  const cause = step?.changes.length
+    ? `Changed: ${formatChanges(step)}.`
+    : `No setting or version changed${busyRounds > 0 ? ', but the machine was busy' : ''}.`;
+  return `${campaign.scenario} got ${nameWorse(isOfCuts).toLowerCase()} on ${formatStart(point)}: ${what} ${medians}. ${cause}`;
+}
+
+export function formatChanges({ changes }: Pick<Point, 'changes'>): string {
   const more = changes.length - MOST_CHANGES;
   return `${changes.slice(0, MOST_CHANGES).join(', ')}${more > 0 ? `, and ${more} more` : ''}`;
 }

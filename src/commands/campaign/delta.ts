@@ -1,0 +1,65 @@
+import { grouped } from '../../core/grouped.js';
+import type { Finding } from '../../scenario/file/configuration-record.js';
+import { formatObjective } from '../../scenario/file/user-options.js';
+import { listConfigurationChanges, type ComparedConfiguration } from '../../verdict/report/changed-configuration.js';
+import { mergeChanges, type ConfigurationChange } from '../../verdict/report/changed-lines.js';
+import type { Campaign, Cell } from './campaign.js';
+
+/** What tells a configuration from the one that it is compared with, apart from the measurements. */
+export interface Delta {
+  changed: ConfigurationChange[];
+  /** The findings of the rules that only it has, and those that only the other one has. */
+  newRisks: Finding[];
+  removedRisks: Finding[];
+}
+
+/** The delta of a value of the matrix, over all pairs of cells that differ only in it. */
+export function findMatrixDelta(pairs: readonly { before: Cell; after: Cell }[]): Delta {
+  // The heading has the value of the matrix itself.
+  const omitChosen = ({ settings, chosen, configuration }: Cell): ComparedConfiguration => ({
+    configuration,
+    settings: Object.fromEntries(Object.entries(settings).filter(([name]) => !(name in chosen))),
+  });
+  const changed = pairs.flatMap(({ before, after }) => listConfigurationChanges(omitChosen(before), omitChosen(after)));
+  return {
+    changed: mergeChanges(changed),
+    newRisks: keepDistinct(pairs.flatMap(({ before, after }) => listOwnFindings(after, before))),
+    removedRisks: keepDistinct(pairs.flatMap(({ before, after }) => listOwnFindings(before, after))),
+  };
+}
+
+/** The delta of a cell against its counterpart in a baseline. */
+export function findBaselineDelta([baseline, before]: [Campaign, Cell], [campaign, after]: [Campaign, Cell]): Delta {
+  const areRecorded = before.configuration !== undefined && after.configuration !== undefined;
+  const changed = listConfigurationChanges(describeSide(baseline, before), describeSide(campaign, after), areRecorded);
+  // Without a change, another finding can only come from another release of the rules.
+  if (changed.length === 0) return { changed, newRisks: [], removedRisks: [] };
+  return { changed, newRisks: listOwnFindings(after, before), removedRisks: listOwnFindings(before, after) };
+}
+
+function describeSide(campaign: Campaign, { settings, configuration }: Cell): ComparedConfiguration {
+  const { rtoMs, set } = campaign.userOptions ?? {};
+  const { stack: _name, ...own } = settings;
+  const options = { data: describeData(campaign) ?? '', '--rto': rtoMs === undefined ? '' : formatObjective(rtoMs) };
+  return { settings: { topology: campaign.topology, ...options, ...own }, configuration, set };
+}
+
+/** The options of the data without their folders, which differ between two checkouts. */
+export function describeData({ dataOptions }: Pick<Campaign, 'dataOptions'>): string | null {
+  return dataOptions?.replace(/'\/[^']*\/|\/\S*\/|'/g, '').trim() ?? null;
+}
+
+/** Empty if one of the cells is of a release that stored no findings. */
+function listOwnFindings({ configuration: own }: Cell, { configuration: other }: Cell): Finding[] {
+  if (!own || !other) return [];
+  const known = new Set(other.findings.map(formatKey));
+  return own.findings.filter((finding) => !known.has(formatKey(finding)));
+}
+
+function formatKey({ rule, of = '' }: Finding): string {
+  return `${rule} ${of}`;
+}
+
+function keepDistinct(findings: readonly Finding[]): Finding[] {
+  return [...grouped(findings, formatKey).values()].flatMap((same) => same.slice(0, 1));
+}

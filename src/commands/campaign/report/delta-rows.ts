@@ -1,0 +1,87 @@
+import { grouped } from '../../../core/grouped.js';
+import type { Finding } from '../../../scenario/file/configuration-record.js';
+import { formatConfigurationChange, formatPlaces } from '../../../verdict/report/changed-configuration.js';
+import { fold, type Block, type Row, type Section } from '../../../verdict/report/document/model.js';
+import { command, inReport, label } from '../../../verdict/report/result/lines.js';
+import type { CampaignResult } from '../campaign.js';
+import type { Delta } from '../delta.js';
+import { nameCell, nameValue } from '../names.js';
+import { formatCampaign } from './command.js';
+
+/** The report's fold has the others. */
+const MOST_CHANGES = 6;
+
+interface NamedDelta extends Delta {
+  /** Its configuration; empty if it is the only one that is compared. */
+  name: string;
+  campaign: CampaignResult;
+  isOfBaseline: boolean;
+}
+
+/** The campaigns of a series have the same configurations, so each delta stands once. */
+function listDeltas(campaigns: readonly CampaignResult[]): NamedDelta[] {
+  const all = campaigns.flatMap((campaign) => {
+    const { effects, comparison } = campaign;
+    const deltas = [
+      ...effects.map(({ setting, to, delta }) => ({ delta, name: nameValue(setting, to), isOfBaseline: false })),
+      ...(comparison?.cells ?? []).map(({ cell, delta }) => ({
+        delta,
+        name: `${nameCell({ name: cell })} since the baseline`.trim(),
+        isOfBaseline: true,
+      })),
+    ];
+    return deltas.flatMap(({ delta, name, isOfBaseline }) =>
+      delta ? { ...delta, name: deltas.length > 1 ? name : '', campaign, isOfBaseline } : [],
+    );
+  });
+  return [...grouped(all, ({ name }) => name).values()].flatMap((same) => same.slice(0, 1));
+}
+
+/** What was changed, and the risks that only one side has. */
+export function listDeltaRows(campaigns: readonly CampaignResult[]): Row[] {
+  const deltas = listDeltas(campaigns);
+  const measured = campaigns.map(({ scenario }) => scenario);
+  const listRisks = (name: string, kind: 'newRisks' | 'removedRisks'): Row[] =>
+    deltas.flatMap((delta) => delta[kind].map((risk): Row => [name, drawRisk(risk, delta, measured)]));
+  return [
+    ['Changed', deltas.flatMap((delta) => describeChanges(delta, deltas.length === 1))],
+    ...listRisks('New risk', 'newRisks'),
+    ...listRisks('Risk gone', 'removedRisks'),
+  ];
+}
+
+/** The user's own words stay as they are, so no `label` formats them. */
+function describeChanges({ changed, name, isOfBaseline, campaign }: NamedDelta, isOnly: boolean): string[] {
+  const isOfFiles = 'stack' in campaign.matrix;
+  if (changed.length === 0 && isOnly && (isOfBaseline || isOfFiles))
+    return [isOfBaseline ? 'No setting differs from the baseline.' : 'No setting differs between these files.'];
+  const shown = changed.slice(0, changed.length > MOST_CHANGES + 1 ? MOST_CHANGES : undefined);
+  const more = changed.length - shown.length;
+  const texts = [...shown.map(formatConfigurationChange), ...(more > 0 ? [`The report has ${more} more.`] : [])];
+  return texts.map((text) => (name === '' ? text : `${name}: ${text}`));
+}
+
+function drawRisk(risk: Finding, { name, campaign, removedRisks }: NamedDelta, measured: readonly string[]): Block {
+  const { title, text, at, rule, scenario, audit, isAccepted } = risk;
+  const accepted = isAccepted ? ' You have accepted it.' : '';
+  const [, summary] = label('', `${name && `${name}: `}${title}${formatPlaces(at)}.${accepted}`);
+  const [, detail] = label('', `${text} Its rule is \`${rule}\`.`);
+  const description = [summary, !removedRisks.includes(risk) && inReport(detail)];
+  if (scenario === undefined) return [description, audit !== undefined && ['Check it:', command(audit)]];
+  if (measured.includes(scenario)) return [description, `The rounds of ${scenario} have tested it.`];
+  return [description, 'Measure it:', command(formatMeasuring(campaign, scenario))];
+}
+
+/** The same configurations in another failure. The limits were meant for this one. */
+function formatMeasuring(campaign: CampaignResult, scenario: string): string {
+  const userOptions = { ...campaign.userOptions, rtoMs: undefined, rpoMs: undefined };
+  return formatCampaign({ ...campaign, userOptions }, scenario);
+}
+
+/** Each change with all of its lines. */
+export function tabulateChanges(campaigns: readonly CampaignResult[]): Section {
+  const cells = listDeltas(campaigns).flatMap(({ name, changed }) =>
+    changed.map((one) => [name !== '' && name, formatConfigurationChange({ ...one, at: [] }), one.at.join(', ')]),
+  );
+  return fold({ id: 'changes', title: 'All changed lines', blocks: { columns: ['with', 'change', 'lines'], cells } });
+}
