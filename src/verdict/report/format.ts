@@ -106,7 +106,8 @@ export function describeDual({ dualWritableMs: ms }: RunResult['splitBrain']): s
 
 /** Whether the data could not be read at the end. The counts of the ledger are 0 then, and say nothing. */
 export function isLedgerOpen(result: RunResult): boolean {
-  return result.writes.lost === 0 && checkVerdict(result, 'lost-writes') === 'inconclusive';
+  const check = result.checks.find(({ name }) => name === 'lost-writes');
+  return result.writes.lost === 0 && check?.verdict === 'inconclusive' && check.found?.verdict !== 'pass';
 }
 
 /** "3 commits that did not wait for the standby: 1 lost, 2 kept". */

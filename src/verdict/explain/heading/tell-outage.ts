@@ -35,7 +35,9 @@ export function tellWrites(result: RunResult): ToldWrites | undefined {
   const ofRoute = outages.filter(({ kind, sender }) => kind === 'route' && sender === (route?.name ?? sender));
   const longestMs = Math.max(totals.longestMs, ...ofRoute.map(({ measuredMs }) => measuredMs));
   const limitMs = limitsMs?.writeOutage;
-  const hasPassed = findCheck(checks, 'write-outage')?.verdict === 'pass';
+  const check = findCheck(checks, 'write-outage');
+  // A doubt changes no figure.
+  const hasPassed = (check?.found ?? check)?.verdict === 'pass';
   // Several short outages can miss a limit together.
   const isOfAll = limitMs !== undefined && longestMs <= limitMs && totalMs > limitMs && !hasPassed;
   const lengthMs = isOfAll ? totalMs : longestMs;

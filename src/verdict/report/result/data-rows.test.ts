@@ -46,6 +46,11 @@ it('has the rate in the heading, and does not repeat a run whose own load kept t
   expect(isExcusedByMachine({ result, failure: null })).toBe(false);
 });
 
+it('still tells how many test writes were lost under a light load', () => {
+  const row = listRows(judgeLoaded(loaded(10))).find(({ name }) => name === 'lost test writes');
+  expect(row).toMatchObject({ verdict: 'inconclusive', text: expect.stringMatching(/^0 of \d/) as string });
+});
+
 it('gives the size, the load and each step of recovery a row, and tells the test writes from that load', () => {
   const history = loaded(481);
   const lines = {
