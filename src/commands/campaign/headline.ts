@@ -17,6 +17,7 @@ import {
   NO_LENGTH,
 } from './format-measures.js';
 import { findOutageLimitMs, foldLimits, type CampaignLimit } from './limits.js';
+import { describeLightRounds, hasBackground } from './light-rounds.js';
 import { describeBusyMisses } from './load-delay.js';
 import { describeLosses } from './lost-writes.js';
 import { listSamples } from './measures.js';
@@ -71,7 +72,7 @@ export function summarizeCampaign(result: Result): Summary {
     ...cells.flatMap(describeExtraOutages),
     ...cells.flatMap((cell) => describeBusyMisses(cell, 'inconclusive')),
     ...cells.flatMap((cell) => describeBusyMisses(cell, 'pass')),
-    load !== undefined && `The load was ${describeLoad(load)}.`,
+    load !== undefined && `${hasBackground(result) ? 'The test writes were' : 'The load was'} ${describeLoad(load)}.`,
     ...describeRepeats(cells.flatMap(({ rounds }) => rounds)),
   ].flatMap((text) => (text && text !== headline ? text : []));
   const tally = `${formatCounts(counts)}.`;
@@ -103,6 +104,7 @@ function chooseHeadline(result: Result): Headline {
       compared('regression'),
     ],
     inconclusive: [
+      plain(describeLightRounds(result)),
       plain(baselineNotSaved !== undefined && `${baselineNotSaved}.`),
       plain(describeUncompared(result)),
       compared('inconclusive'),

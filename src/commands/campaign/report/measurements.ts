@@ -4,6 +4,8 @@ import type { Measurement } from '../../../verdict/report/document/model.js';
 import { duration, formatCount } from '../../../verdict/report/format.js';
 import { formatLength } from '../../../verdict/report/lower-bounds.js';
 import { nameCheck } from '../../../verdict/checks/index.js';
+import { nameTestLoad } from '../../../verdict/report/result/data-rows.js';
+import { hasBackground } from '../light-rounds.js';
 import { compareVerdicts } from '../../../verdict/report/result/measurements.js';
 import type { Cell, ComparisonOutcome, Effect } from '../campaign.js';
 import { describePhaseOfChange } from '../effects.js';
@@ -35,11 +37,13 @@ export function listMeasurements(entries: readonly Entry[], told: Told): Measure
     ...foldEntries(entries, 'stale-writes', measureSplitBrain),
     ...entries.flatMap((entry) => measureOthers(entry, only !== undefined).map((row) => addName(row, entry))),
   ];
-  return rows.toSorted(compareVerdicts);
+  const named = campaigns.some(hasBackground) ? rows.map(nameTestLoad) : rows;
+  return named.toSorted(compareVerdicts);
 }
 
-function addName(row: Measurement, { name }: Entry): Measurement {
-  return name === '' ? row : { ...row, name: `${row.name}, ${name}` };
+function addName(row: Measurement, { name, campaign }: Entry): Measurement {
+  const own = hasBackground(campaign) ? nameTestLoad(row) : row;
+  return name === '' ? own : { ...own, name: `${own.name}, ${name}` };
 }
 
 /** One row if all entries have the same. The chart has the limit of each, so outages that met theirs need only one. */

@@ -66,7 +66,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
   const { verdict, counts, hosts } = result;
   const entries = listEntries([result]);
   const summary = summarizeCampaign(result);
-  const { measurements, rows, setup, context } = drawCampaign(entries, summary, { directory });
+  const { measurements, sizes, rows, setup, context } = drawCampaign(entries, summary, { directory });
   const details: Section[] = [
     { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
     { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
@@ -83,7 +83,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: [strong(result.scenario), ' ', soft(result.title)],
     headline: summary.headline,
-    notes: [drawLeadingChart(entries), measurements, { rows: [...rows, ...setup] }],
+    notes: [drawLeadingChart(entries), measurements, sizes, { rows: [...rows, ...setup] }],
     blocks: [
       context,
       differencesSection(result),

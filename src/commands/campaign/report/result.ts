@@ -1,5 +1,5 @@
 import { grouped } from '../../../core/grouped.js';
-import { soft, strong, type Block, type Row } from '../../../verdict/report/document/model.js';
+import { coded, soft, strong, type Block, type Row } from '../../../verdict/report/document/model.js';
 import type { ResultContext } from '../../../verdict/report/result/context.js';
 import { command, label } from '../../../verdict/report/result/lines.js';
 import type { Round } from '../campaign.js';
@@ -17,6 +17,9 @@ import type { Entry, Member } from './entries.js';
 import { listMeasurements } from './measurements.js';
 import { describeTally, listCaveats } from './notes.js';
 import { describeContext, listSetupRows } from './setup-rows.js';
+import { drawSizeAndLoad } from './size-and-load.js';
+import { isOpenForLightLoad } from '../light-rounds.js';
+import { FOR_LIGHT_LOAD } from '../../../verdict/report/result/causes.js';
 import { lacksCluster } from '../round.js';
 import { firstLine } from '../../../core/errors.js';
 
@@ -28,6 +31,8 @@ export interface CampaignContext extends Pick<ResultContext, 'packageFolder'> {
 /** What follows the headline of one campaign or of several, in a terminal, in Markdown and on the page. */
 export interface DrawnCampaign {
   measurements: Block;
+  /** The data, the user's load and the recovery. */
+  sizes: Block;
   /** The labelled lines about the result. */
   rows: Row[];
   /** Those about what was measured. */
@@ -57,6 +62,7 @@ export function drawCampaign(
   ]);
   return {
     measurements: { measurements: listMeasurements(entries, told) },
+    sizes: drawSizeAndLoad(entries),
     rows: [
       ...listDeltaRows(campaigns),
       ...listAdviceRows(
@@ -76,6 +82,8 @@ function suggestNextStep(campaigns: readonly Member[], directory: string): Block
   const open = campaigns.filter(({ verdict, state }) => verdict === 'inconclusive' && state === 'complete');
   const [first] = open;
   if (!first || first.projectOptions !== undefined) return false;
+  if (open.some(({ cells }) => cells.some(({ rounds }) => rounds.some(isOpenForLightLoad))))
+    return coded(FOR_LIGHT_LOAD);
   // The baselines of a series are given as their folder.
   const baseline = first.comparison?.baseline.replace(first.among === undefined ? /$^/ : /[/\\][^/\\]*$/, '');
   const resume = (options: string[]): Block => command(resumeCommand('campaign', directory, options.join(' ')));

@@ -85,7 +85,7 @@ export function drawSeriesPage({ verdict, campaigns: all }: SeriesResult, direct
   const campaigns = all.map((one) => ({ ...one, ...asCounted(one) }));
   const entries = listEntries(campaigns);
   const summary = summarizeSeries(campaigns);
-  const { measurements, rows, setup, context } = drawCampaign(entries, summary, { directory });
+  const { measurements, sizes, rows, setup, context } = drawCampaign(entries, summary, { directory });
   const sentences = campaigns.flatMap(({ scenario, effects, comparison }) =>
     [...effects, ...(comparison?.cells ?? [])].map(({ sentence }) => ({ text: [strong(scenario), ' ', sentence] })),
   );
@@ -99,7 +99,7 @@ export function drawSeriesPage({ verdict, campaigns: all }: SeriesResult, direct
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: soft(`Timing report of ${campaigns.length} failures`),
     headline: summary.headline,
-    notes: [drawLeadingChart(entries), measurements, { rows: [...rows, ...setup] }],
+    notes: [drawLeadingChart(entries), measurements, sizes, { rows: [...rows, ...setup] }],
     blocks: [
       context,
       chartSection(entries),

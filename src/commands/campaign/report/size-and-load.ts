@@ -2,7 +2,7 @@ import { grouped } from '../../../core/grouped.js';
 import { median } from '../../../core/median.js';
 import { formatBytes } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
-import { formatBackgroundRate, isFarBelowRequest } from '../../../verdict/measure/rejoin/background-rate.js';
+import { formatBackgroundRate } from '../../../verdict/measure/rejoin/background-rate.js';
 import { WORK_LABELS } from '../../../verdict/model/recovery-work.js';
 import { soft, type Block, type Table } from '../../../verdict/report/document/model.js';
 import { formatCount } from '../../../verdict/report/format.js';
@@ -54,22 +54,6 @@ export function tabulateSizeAndLoad(sides: readonly Side[]): Table | undefined {
       ...row('amcheck', all.map(describeAmchecks), 'not run'),
     ],
   };
-}
-
-/** Why the rounds of a campaign are undecided, as a sentence, if it is for want of the user's load. */
-export function describeLightRounds(cells: readonly Pick<Cell, 'rounds'>[]): string | false {
-  const rounds = cells.flatMap((cell) => cell.rounds);
-  const light = rounds.filter(isOpenForLightLoad);
-  const share = `${light.length} of ${formatCount(rounds.length, 'round')}`;
-  return light.length > 0 && `Your load reached less than half of its rate in ${share}, so there is no verdict.`;
-}
-
-export function isOpenForLightLoad({ verdict, leftOut, data }: Round): boolean {
-  return verdict === 'inconclusive' && leftOut === null && !!data?.background && isFarBelowRequest(data.background);
-}
-
-export function hasBackground(cells: readonly Pick<Cell, 'rounds'>[]): boolean {
-  return cells.some(({ rounds }) => rounds.some(({ data }) => data?.background));
 }
 
 function variesSize({ matrix }: Side['campaign']): boolean {

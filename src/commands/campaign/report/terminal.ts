@@ -15,7 +15,6 @@ import type { SeriesResult } from '../series.js';
 import { nameCell } from '../names.js';
 import { drawChart } from './chart.js';
 import { clientTable } from './clients.js';
-import { describeCampaignData } from './data.js';
 import { isComparison, listEntries, type Member } from './entries.js';
 import { drawCampaign, listOpenRounds } from './result.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
@@ -48,7 +47,7 @@ function renderSummary(
   const lines = (block: Block): string[] => toLines(block, { width, color: options.color, unbroken: [] });
   const directory = options.directory.replace(/\/+$/, '');
   const entries = listEntries(campaigns);
-  const { measurements, rows, setup, context } = drawCampaign(entries, summary, {
+  const { measurements, sizes, rows, setup, context } = drawCampaign(entries, summary, {
     directory,
     packageFolder: locatePackage(),
   });
@@ -59,10 +58,11 @@ function renderSummary(
   return joinGroups([
     [c.bold(painter(summary.verdict, c)(word)) + first.slice(word.length), ...more],
     ...(isComparison(entries) ? [chart, lines(measurements)] : [lines(measurements), chart]),
+    lines(sizes),
     ...only.flatMap((result) => [
       ...result.analysis.map(({ cell: name, routes = [] }) => routeLines(nameCell({ name }), routes, width, c)),
       lines(clientTable(result)),
-      lines([describeCampaignData(result), { list: result.hosts.map(({ sentence }) => sentence) }]),
+      lines({ list: result.hosts.map(({ sentence }) => sentence) }),
       differenceLines(result, options),
     ]),
     lines(listOpenRounds(entries)),
