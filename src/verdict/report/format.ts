@@ -106,8 +106,13 @@ export function describeDual({ dualWritableMs: ms }: RunResult['splitBrain']): s
 
 /** Whether the data could not be read at the end. The counts of the ledger are 0 then, and say nothing. */
 export function isLedgerOpen(result: RunResult): boolean {
-  const check = result.checks.find(({ name }) => name === 'lost-writes');
-  return result.writes.lost === 0 && check?.verdict === 'inconclusive' && check.found?.verdict !== 'pass';
+  return result.writes.lost === 0 && isLedgerUnread(result);
+}
+
+/** A limit on lost writes can also be undecided although every row was read, as under too light a load. */
+export function isLedgerUnread({ checks }: RunResult): boolean {
+  const check = checks.find(({ name }) => name === 'lost-writes');
+  return check?.verdict === 'inconclusive' && check.found?.verdict !== 'pass';
 }
 
 /** "3 commits that did not wait for the standby: 1 lost, 2 kept". */

@@ -2,7 +2,7 @@ import { describeRoute } from '../measure/routes/describe-route.js';
 import type { RunResult } from '../explain/run-result.js';
 import { numbers, onPage, type Block, type Section, type Span } from './document/model.js';
 import { eventTable, linkEvents, type Shown } from './evidence.js';
-import { checkVerdict, count, duration, formatCancelled, isLedgerOpen, sawTooLittle } from './format.js';
+import { count, duration, formatCancelled, isLedgerOpen, isLedgerUnread, sawTooLittle } from './format.js';
 
 /** The outcome of the writes, and the nodes that answered the reads. */
 export function ledgerSection(result: RunResult, shown: Shown): Section {
@@ -36,7 +36,7 @@ export function ledgerSection(result: RunResult, shown: Shown): Section {
   const nodes = byNode.length === 0 ? '' : ` (${byNode.join(', ')})`;
   const blocks = [
     { columns: ['writes', ...numbers(''), '', ''], cells, isCompact: true },
-    checkVerdict(result, 'lost-writes') === 'inconclusive' &&
+    isLedgerUnread(result) &&
       warn('What is there at the end could not be read for certain: see the check lost-writes.'),
     listFirst('lost', writes.lost, evidence?.lost, shown),
     `${count(reads.succeeded)} of ${count(reads.attempted)} reads were answered${nodes}${stale}.`,

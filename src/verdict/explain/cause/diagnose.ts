@@ -52,6 +52,8 @@ type Diagnose = (analysis: Analysis, check: Check, failed: readonly string[]) =>
 
 /** For the checks that are about neither an outage nor split-brain. */
 export const DIAGNOSES: Readonly<Partial<Record<CheckName, Diagnose>>> = {
+  // The check's finding quotes PostgreSQL. The logs only tell of the crash.
+  amcheck: () => ({ ...NO_DIAGNOSIS, isComplete: true }),
   timeline: diagnoseOutage,
   leader: diagnoseLeader,
   'lost-writes': diagnoseLoss,
