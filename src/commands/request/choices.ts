@@ -76,6 +76,10 @@ async function resolveGiven(
     ...choices,
     consultRules:
       own || !choices.consultRules ? (scenario) => consultRules(scenario, own, userOptions) : choices.consultRules,
+    ...((own ?? !choices.recordConfiguration) && {
+      recordConfiguration: async (scenario: Scenario) =>
+        (await import('../../rules/question/record-configuration.js')).recordConfiguration(scenario, own),
+    }),
     ...(own && { stack: own.stack.file, userStack: own.stack }),
     ...(settings.length > 0 && {
       settings: Object.fromEntries(settings.map(({ name, values }) => [name, values[0]])) as SettingOverrides,

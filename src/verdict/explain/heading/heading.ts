@@ -2,6 +2,8 @@ import { describeCutOff } from '../../../history/cluster-state.js';
 import { formatList } from '../../../core/words.js';
 import { findCheck, type CheckName } from '../../checks/index.js';
 import type { ClientOutcome } from '../../measure/routes/clients.js';
+import { describeLightLoad } from '../../measure/rejoin/background-rate.js';
+import { describeHarmlessCut } from '../../measure/failover/harmless-cut.js';
 import type { RunResult } from '../run-result.js';
 import { tellingCheck } from '../../checks/verdict.js';
 import { firstLine } from '../../../core/errors.js';
@@ -44,7 +46,10 @@ export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(resu
   const has = (name: CheckName): boolean => failed.some((check) => check.name === name);
   const client = findNearestClient(result, has('clients'));
   const isOutageTold = result.verdict !== 'fail' || has('write-outage') || has('clients');
-  const tells = !isOutageTold ? undefined : client && (has('clients') || !has('write-outage')) ? client : 'writes';
+  // Sturdier timers take longer cuts, so the outage of such a run would rank them backwards.
+  const cut = result.verdict === 'fail' ? '' : describeHarmlessCut(result.timings.harmlessCut ?? null);
+  const nearest = client && (has('clients') || !has('write-outage')) ? client : 'writes';
+  const tells = isOutageTold && cut === '' ? nearest : undefined;
   const outage = tells === 'writes' ? writes : tells && tellClient(tells, result);
   const harms = [describeSplitBrain(result), hasLoss(result) && LOSS];
   const others = failed.filter(({ name }) => name !== 'write-outage' && !(name === 'clients' && client));
@@ -55,7 +60,7 @@ export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(resu
   const sentences =
     result.verdict === 'fail'
       ? [failure, ...harms, outage?.sentence, hasMissedFault(result) && 'The run ended before its fault.']
-      : [outage?.sentence, ...harms, describeDoubt(result), describeLeftOut(result)];
+      : [cut, outage?.sentence, ...harms, describeDoubt(result), describeLeftOut(result)];
   const text = [...new Set([describeCutOff(result.differences), ...sentences])].filter(Boolean).join(' ');
   return { text: text || writes.sentence, tells };
 }
@@ -82,8 +87,10 @@ function describeLeftOut({ verdict, accepted = [] }: RunResult): string | false 
   return verdict === 'pass' && names.length > 0 && `Measured without ${formatList(names)}.`;
 }
 
-function describeDoubt({ verdict, checks, questions = [], harness }: RunResult): string | false {
+function describeDoubt({ verdict, checks, questions = [], harness, data }: RunResult): string | false {
   if (verdict !== 'inconclusive') return false;
+  const light = describeLightLoad(data?.background);
+  if (light !== undefined) return `There is no verdict, because ${light}.`;
   const isLoadUnknown = harness.machine?.unknownMs !== undefined && harness.machine.spells.length === 0;
   if (!isLoadUnknown && checks.some(isExplainedByMachine)) return 'The machine was too busy for a verdict.';
   if (questions.length === 0) return 'This run cannot give a verdict.';
