@@ -259,6 +259,7 @@ export type ScenarioName =
   | 'zookeeper-single-stop';
 
 export type SettingKey =
+  | 'background'
   | 'basebackupMaxRate'
   | 'basebackup_max_rate'
   | 'callbackGratuitousArp'
@@ -272,6 +273,7 @@ export type SettingKey =
   | 'consul_checks'
   | 'consul_cleanup_dead_servers'
   | 'consul_raft_multiplier'
+  | 'data'
   | 'dataDisk'
   | 'data_disk'
   | 'etcdElectionMs'
