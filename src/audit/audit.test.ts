@@ -43,9 +43,9 @@ async function audit(drills: string, objectives: Objectives, before: NonNullable
         if (change && name !== 'rehearsal') changes.add(JSON.stringify(change.operations));
         const shown = typeof seen === 'function' ? seen(name, changes.size) : seen;
         batches.at(-1)?.push(change && name !== 'rehearsal' ? `${name} changed` : name);
-        const downMs = shown?.downMs ?? 30_000;
+        const downMs = shown.downMs ?? 30_000;
         // The timers explain a long outage, unless the test has given it another reason.
-        const ttlMs = downMs > 30_000 && !shown?.isBusy && !shown?.spoil ? downMs - 2500 : 20_000;
+        const ttlMs = downMs > 30_000 && !shown.isBusy && !shown.spoil ? downMs - 2500 : 20_000;
         await onEnd(job, await carryOut(job, { downMs, ttlMs, ...shown }));
       }
     },
