@@ -109,7 +109,7 @@ const LIST_FAULTS = `(() => {
     range.selectNodeContents(text);
     const isBeside = range.getBoundingClientRect().right > box.getBoundingClientRect().right + 1;
     if (isBeside && getComputedStyle(box).overflowX !== 'auto') faults.push('beside its box: ' + text.data);
-    for (const word of text.data.matchAll(/(?<=^|\\s)[A-Za-z]{2,12}(?=$|\\s)/g)) {
+    for (const word of text.data.matchAll(/(?<=^|\\s)[A-Za-z]{2,12}(?=$|[\\s,.])/g)) {
       range.setStart(text, word.index);
       range.setEnd(text, word.index + word[0].length);
       if (new Set([...range.getClientRects()].map(({ top }) => top)).size > 1)
@@ -140,6 +140,20 @@ describe.skipIf(lacksChromium())('in a browser', () => {
       expect.soft(await page.evaluate<string[]>(LIST_FAULTS), `${width} px`).toEqual([]);
     }
   });
+
+  it.for(['a campaign against its baseline', 'a comparison of settings'])(
+    '%s has its answer and its chart on the first screen',
+    async (name) => {
+      const document = await PAGES[name]?.();
+      for (const width of [390, 1280]) {
+        if (document) await show(document, width);
+        expect(await page.locator('h1').textContent()).toMatch(/\d\ss.* (instead of|against) .*\d\ss/);
+        expect(
+          await page.evaluate<number>("document.querySelector('h1 + #outage').getBoundingClientRect().bottom"),
+        ).toBeLessThan(800);
+      }
+    },
+  );
 
   it('the page of a real run that passed is at most 3,000 px long', async () => {
     await show(describeStoredRun('8f677a18', 'limits'), 1280);

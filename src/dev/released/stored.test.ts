@@ -12,7 +12,7 @@ import type { AuditResult } from '../../audit/result.js';
 import { AuditStore } from '../../audit/twin/store.js';
 import { carryOut } from '../../audit/testing/runs.js';
 import { analyse } from '../../commands/campaign/analyse.js';
-import { differencesFrom } from '../../commands/campaign/baseline.js';
+import { differencesFrom } from '../../commands/campaign/baseline-subject.js';
 import type { CampaignResult } from '../../commands/campaign/campaign.js';
 import { readCampaign } from '../../commands/campaign/store.js';
 import { rejudgeCommand, replayCommand } from '../../cli/run/replay.js';
@@ -128,7 +128,7 @@ it('the campaigns of all releases form one trend', async () => {
   const { exitCode, stdout } = await reportCommand([reports], {});
   expect([exitCode, stdout]).toEqual([
     0,
-    expect.stringContaining(`The newest of ${RELEASES.length} campaigns passed.`),
+    expect.stringContaining(`The newest of ${RELEASES.length} campaigns passed,`),
   ]);
   const rows = readFileSync(join(reports, 'index.md'), 'utf8').match(
     /^\| 20.* \| [\d.]+ s \| [\d.]+ s \|.*Patroni 4/gm,

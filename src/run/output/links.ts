@@ -28,6 +28,20 @@ export async function unlinkRemovedRounds(folder: string, levels = LEVELS): Prom
   }
 }
 
+/** The start of a page, with the link to its index if it has one. */
+const TOP = /<body><main>\n(?:<nav>.*<\/nav>\n)?/;
+
+/** Gives the page of a run a link to the index in `folder`. `path` leads from there to the run. */
+export async function linkToIndex(folder: string, path: string): Promise<void> {
+  // The index of another folder is not published with this run.
+  if (path === '' || path.startsWith('..')) return;
+  const page = join(folder, path, 'report.html');
+  const html = await readFile(page, 'utf8');
+  const link = `<nav><a href="${path.replaceAll(/[^/]+/g, '..')}/index.html">All runs</a></nav>`;
+  const linked = html.replace(TOP, `<body><main>\n${link}\n`);
+  if (linked !== html) await writeWhole(page, linked);
+}
+
 function dropDeadLinks(html: string, folder: string): string {
   return html.replaceAll(LINK, (link, path: string, content: string) =>
     existsSync(join(folder, decodeURIComponent(path.replaceAll('&#39;', "'")))) ? link : content,

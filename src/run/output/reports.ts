@@ -18,6 +18,7 @@ import type { Found } from '../../verdict/report/run-index/run-index.js';
 import { findReport, type RunDirectory } from './directory.js';
 import { findRound } from './find-round.js';
 import { writeIndexFiles } from './index-files.js';
+import { linkToIndex } from './links.js';
 import { commandsOf } from './reproduce.js';
 
 /**
@@ -77,6 +78,7 @@ export async function writeIndex(folder: string, found: readonly Found[]): Promi
   const results = found.flatMap((one) => ('result' in one ? one.result : []));
   const page = indexPage(found, stampVersion(packageVersion(), results));
   await writeIndexFiles(folder, { html: toHtml(page), markdown: toMarkdown(page) });
+  for (const one of found) if ('result' in one && one.hasReport) await linkToIndex(folder, one.path);
 }
 
 /** The files that the HTML report can link to. */

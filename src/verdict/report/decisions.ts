@@ -124,7 +124,9 @@ export function decisionsSection({ decisions }: RunResult, beside: readonly stri
   const ofNodes = nodes.map((one): Section => {
     const file = `logs/${one.node}.log`;
     const rows = one.quotes.map((quote): Row => {
-      const line = { text: `line ${quote.line}`, href: beside.includes(file) ? file : undefined };
+      // A browser opens a text file at its top, so the link is on the file's name.
+      const log = beside.includes(file) ? [' of ', { text: `${one.node}.log`, href: file, markdownHref: null }] : [];
+      const line = { text: [`line ${quote.line}`, log] };
       return [formatSpan(quote), { text: [formatQuote(quote), ' ', soft([`(${formatCount(quote)}`, line, ')'])] }];
     });
     const blocks = [

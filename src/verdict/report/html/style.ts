@@ -26,7 +26,7 @@ h1{font-size:26px;line-height:1.3;margin:10px 0 12px;font-weight:650;letter-spac
 h2{font-size:17px;margin:0 0 12px;font-weight:650}
 h3{font-size:12px;margin:12px 0 2px;color:var(--soft);font-weight:600;grid-column:1/-1}
 p{margin:0 0 8px}
-a{color:var(--accent)}
+a{color:var(--accent)}nav{float:right;margin-left:16px}
 code,pre,.log{font-family:ui-monospace,SFMono-Regular,Menlo,Consolas,"DejaVu Sans Mono",monospace;font-size:13px}
 section{background:var(--panel);border:1px solid var(--line);border-radius:10px;padding:18px 20px;margin:16px 0;
 overflow-wrap:anywhere}
@@ -153,7 +153,7 @@ dl.measurements{display:block;padding:10px}.measurements dd{margin:0 0 4px 18px}
 .value{text-align:right}
 .wide-only{display:none}#anatomy table{font-size:12.5px}#anatomy :is(td,th):nth-child(3){display:none}
 #anatomy :is(td,th){padding-right:7px;overflow-wrap:normal}
-#ledger .keep td:nth-child(3){font-size:12.5px}#ledger .keep td:nth-child(4){max-width:84px;font-size:12.5px}
+#ledger{overflow-x:auto}#ledger .keep :is(td,th){font-size:12px;padding-right:6px;min-width:0;overflow-wrap:normal}
 .tip{left:0;right:0}.timeline{grid-template-columns:1fr}.timeline .name{margin-top:4px}
 .timeline .name:empty{display:none}
 .stack thead{display:none}.stack tr{display:block;border-bottom:1px solid var(--line);padding:8px 0}
