@@ -1,4 +1,5 @@
 import { grouped } from '../../../core/grouped.js';
+import type { FileRemark } from '../../../scenario/file/files-say.js';
 import type { Row } from '../../../verdict/report/document/model.js';
 import { listMistakeRows, listNextSteps, listQuestionRows } from '../../../verdict/report/result/fixes.js';
 import { listScopeRows } from '../../../verdict/report/result/remarks.js';
@@ -20,7 +21,7 @@ export function listAdviceRows(cells: readonly Cell[], packageFolder?: string): 
       { packageFolder },
     ),
     ...listScopeRows({
-      notTested: keepDistinct(all.flatMap((one) => one.notTested ?? [])),
+      notTested: mergeRemarks(all.flatMap((one) => one.notTested ?? [])),
       accepted: keepDistinct(all.flatMap((one) => one.accepted ?? [])),
     }),
   ];
@@ -33,6 +34,13 @@ function listMistakes({ rounds }: Cell): Mistakes {
     Math.max(0, ...fixes.map(({ outage }) => outage?.nowMs ?? 0));
   const [longest] = all.toSorted((a, b) => findNowMs(b) - findNowMs(a));
   return all.filter((one) => one === longest || findNowMs(one) === 0);
+}
+
+/** What several configurations have in common stands once, with the lines of all. */
+function mergeRemarks(remarks: readonly FileRemark[]): FileRemark[] {
+  return [...grouped(remarks, ({ text }) => text).values()].flatMap((same) =>
+    same.slice(-1).map((last) => ({ ...last, at: [...new Set(same.flatMap(({ at = [] }) => at))] })),
+  );
 }
 
 function keepDistinct<Item>(items: readonly Item[]): Item[] {

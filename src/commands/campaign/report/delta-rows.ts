@@ -2,7 +2,7 @@ import { grouped } from '../../../core/grouped.js';
 import type { Finding } from '../../../scenario/file/configuration-record.js';
 import { formatConfigurationChange, formatPlaces } from '../../../verdict/report/changed-configuration.js';
 import { fold, type Block, type Row, type Section } from '../../../verdict/report/document/model.js';
-import { command, inReport, label } from '../../../verdict/report/result/lines.js';
+import { command, inReport, label, onScreen } from '../../../verdict/report/result/lines.js';
 import type { CampaignResult } from '../campaign.js';
 import type { Delta } from '../delta.js';
 import { nameCell, nameValue } from '../names.js';
@@ -64,12 +64,15 @@ function describeChanges({ changed, name, isOfBaseline, campaign }: NamedDelta, 
 function drawRisk(risk: Finding, { name, campaign, removedRisks }: NamedDelta, measured: readonly string[]): Block {
   const { title, text, at, rule, scenario, audit, isAccepted } = risk;
   const accepted = isAccepted ? ' You have accepted it.' : '';
-  const [, summary] = label('', `${name && `${name}: `}${title}${formatPlaces(at)}.${accepted}`);
-  const [, detail] = label('', `${text} Its rule is \`${rule}\`.`);
-  const description = [summary, !removedRisks.includes(risk) && inReport(detail)];
-  if (scenario === undefined) return [description, audit !== undefined && ['Check it:', command(audit)]];
+  const [, summary] = label('', `${name && `${name}: `}${title}: \`${rule}\`${formatPlaces(at)}.${accepted}`);
+  const description = [summary, !removedRisks.includes(risk) && inReport(label('', text)[1])];
+  if (scenario === undefined) return [description, audit !== undefined && suggest('Check it:', audit)];
   if (measured.includes(scenario)) return [description, `The rounds of ${scenario} have tested it.`];
-  return [description, 'Measure it:', command(formatMeasuring(campaign, scenario))];
+  return [description, suggest('Measure it:', formatMeasuring(campaign, scenario))];
+}
+
+function suggest(lead: string, line: string): Block {
+  return [onScreen([lead, command(line)]), inReport({ text: [`${lead} `, { text: line, style: 'code' }] })];
 }
 
 /** The same configurations in another failure. The limits were meant for this one. */
