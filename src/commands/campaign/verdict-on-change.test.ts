@@ -152,6 +152,14 @@ tags: { pager: 987654, team: marker }
   });
 });
 
+it('a baseline keeps a round whose limit another failure would miss', async () => {
+  const risk = { text: 'That misses your RTO.', fix: { changes: [] } };
+  const advice = { notTested: [{ text: 'failsafe_mode is off.', risk, audit: 'patroni-chaos audit cluster' }] };
+  const file = join(writeTree({}), 'baseline.json');
+  await saveBaseline(file, analyse(campaignByHand([cellByHand([roundByHand(1, 6000, { advice })])])));
+  expect((await readCampaign(file)).cells[0]?.rounds[0]?.advice).toEqual(advice);
+});
+
 describe('undecided rounds', () => {
   const undecide = (round: Round): Round => ({
     ...round,

@@ -134,7 +134,7 @@ const mistakeSchema = z.object({
 export const adviceSchema = z.object({
   mistakes: z.array(z.object({ mistake: mistakeSchema.optional(), fixes: z.array(fixSchema).optional() })).optional(),
   questions: z.array(questionSchema).optional(),
-  notTested: z.array(remarkSchema).optional(),
+  notTested: z.array(remarkSchema.extend({ audit: z.string().optional() })).optional(),
   accepted: z.array(acceptanceSchema).optional(),
 });
 
