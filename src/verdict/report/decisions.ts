@@ -126,7 +126,9 @@ export function decisionsSection(result: RunResult, beside: readonly string[]): 
   const ofNodes = nodes.map((one): Section => {
     const file = locateLog(result, one.node);
     const rows = one.quotes.map((quote): Row => {
-      const line = { text: `line ${quote.line}`, href: beside.includes(file) ? file : undefined };
+      // A browser opens a text file at its top, so the link is on the file's name.
+      const log = beside.includes(file) ? [' of ', { text: `${one.node}.log`, href: file, markdownHref: null }] : [];
+      const line = { text: [`line ${quote.line}`, log] };
       return [formatSpan(quote), { text: [formatQuote(quote), ' ', soft([`(${formatCount(quote)}`, line, ')'])] }];
     });
     const blocks = [
