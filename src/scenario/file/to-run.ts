@@ -6,6 +6,7 @@ import { loadTopology, topologyOf } from '../../cluster/topology/topology.js';
 import { routeIssues } from './checks/routes.js';
 import { hasCommandStep, isolateByDefault } from './commands.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
+import { DATA_KEYS } from './data.js';
 import { loadScenarioFile, scenarioFrom, type Chosen } from './load.js';
 import type { Scenario, ScenarioInput } from './schema.js';
 import { applySettings, loadStackFile } from './stack-file.js';
@@ -92,6 +93,8 @@ function splitRoutes(written: string): string[] {
 }
 
 async function hasOtherSettings(scenario: Scenario, builtIn: Scenario): Promise<boolean> {
+  // The scenario's figures, such as a rejoin within 60 s, do not hold at another size or load either.
+  if (DATA_KEYS.some((key) => !isDeepStrictEqual(scenario.stack[key] || null, builtIn.stack[key] || null))) return true;
   return !isDeepStrictEqual(await readSettings(scenario), await readSettings(builtIn));
 }
 

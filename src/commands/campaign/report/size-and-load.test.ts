@@ -26,6 +26,11 @@ it("gives each configuration its size and its load, in place of the scenario's",
   expect(formatCampaign(campaign, 'x').match(/--(data|background)\S*/g)).toEqual(['--background-clients']);
 });
 
+it("fits a built-in scenario's limits to a size that it was not written for", async () => {
+  const { cells } = await plan('leader-kill', { matrix: ['data=none,1GB'] });
+  expect(cells.map(({ scenario }) => scenario.isBuiltIn)).toEqual([undefined, true]);
+});
+
 it.each([
   [{ matrix: ['background=5,fast'] }, 'MATRIX_INVALID'],
   [{ matrix: ['background=5,10'], background: 5 }, 'MATRIX_INVALID'],
