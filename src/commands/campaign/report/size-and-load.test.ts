@@ -44,6 +44,7 @@ function roundWith(megabytes: number, rewindMs: number): Round {
   const work = [
     { kind: 'crash-recovery', bytes: 16 * MB, ms: 400 + megabytes / 10 },
     { kind: 'promotion-replay', bytes: megabytes, ms: 20 },
+    { kind: 'checkpoint', bytes: 2 * MB, ms: 400_000 / megabytes },
     { kind: 'rewind', bytes: megabytes * MB, ms: rewindMs },
   ];
   const data = { databaseBytes: megabytes * MB, walBytesPerSecond: 0, walToReplayBytes: 0, work };

@@ -4,9 +4,10 @@ import { formatBytes } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
 import { formatBackgroundRate } from '../../../verdict/measure/rejoin/background-rate.js';
 import { WORK_LABELS } from '../../../verdict/model/recovery-work.js';
-import { soft, type Block, type Table } from '../../../verdict/report/document/model.js';
+import { small, type Block, type Row } from '../../../verdict/report/document/model.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { formatWork, isSubstantial, pickLongest } from '../../../verdict/report/result/data-rows.js';
+import { inReport, onScreen } from '../../../verdict/report/result/lines.js';
 import type { Campaign, Cell, Round } from '../campaign.js';
 import { wasJudged } from '../round.js';
 import type { Entry } from './entries.js';
@@ -21,9 +22,10 @@ interface Step {
   rounds: number;
 }
 
-/** A step has grown if it is larger by this factor, or longer by this factor and by LEAST_GROWTH_MS. */
-const GROWTH = 1.25;
-const LEAST_GROWTH_MS = 500;
+/** A step has grown by its bytes, or by its time. Times vary much more between rounds. */
+const GROWTH_OF_BYTES = 1.25;
+const GROWTH_OF_TIME = 2;
+const LEAST_GROWTH_MS = 1000;
 
 /**
  * The size, the rate that the user's load reached, and the steps of recovery, with a column for each configuration.
@@ -33,10 +35,16 @@ export function drawSizeAndLoad(sides: readonly Side[]): Block {
   const table = tabulateSizeAndLoad(sides);
   if (!table) return false;
   const steady = listSteps(sides).flatMap(({ label, isShown }) => (isShown ? [] : label));
-  return [table, steady.length > 0 && soft(`Did not grow: ${formatList(steady)}.`)];
+  const others = steady.length > 0 ? ` These steps did not grow: ${formatList(steady)}.` : '';
+  // Two columns of these figures are too wide for a terminal.
+  const rows = table.cells.map(([label = '', ...texts]): Row => {
+    const named = texts.map((text, index): Row => [sides[index]?.name ?? '', text]);
+    return [`  ${label}`, sides.length > 1 ? { rows: named } : texts];
+  });
+  return [inReport(table), onScreen({ rows }), small(`Sizes, rates and times are the medians of the rounds.${others}`)];
 }
 
-export function tabulateSizeAndLoad(sides: readonly Side[]): Table | undefined {
+export function tabulateSizeAndLoad(sides: readonly Side[]): { columns: string[]; cells: string[][] } | undefined {
   const isAsked = sides.some(({ campaign }) => campaign.dataOptions !== undefined || variesSize(campaign));
   const all = sides.map(({ cell }) => listData(cell));
   if (!isAsked || all.flat().length === 0) return undefined;
@@ -46,7 +54,7 @@ export function tabulateSizeAndLoad(sides: readonly Side[]): Table | undefined {
   const describe = (step: Step | undefined, index: number): string | undefined =>
     step && describeStep(step, all[index]?.length ?? 0);
   return {
-    columns: ['in the median', ...sides.map(({ name }) => name)],
+    columns: ['', ...sides.map(({ name }) => name)],
     cells: [
       ...row('data', all.map(describeSize), 'not measured'),
       ...row('your load', all.map(describeLoad), 'none'),
@@ -101,11 +109,16 @@ function listSteps(sides: readonly Side[]): { label: string; each: (Step | undef
     all.flat().flatMap(({ work }) => work),
     ({ kind }) => kind,
   ).keys();
-  const isCompared = sides.length > 1 && sides.some(({ campaign }) => variesSize(campaign));
+  // A matrix may list its values in any order.
+  const pairs = all.flatMap((lighter, from) =>
+    all.flatMap((heavier, to) => (isHeavier(heavier, lighter) ? { from, to } : [])),
+  );
+  const isCompared = pairs.length > 0 && sides.some(({ campaign }) => variesSize(campaign));
   return [...kinds].flatMap((kind) => {
     const each = all.map((rounds) => measureStep(rounds, kind));
     if (!each.some((step) => step && isSubstantial(step))) return [];
-    return { label: labels[kind] ?? kind, each, isShown: !isCompared || hasGrown(each) };
+    const isShown = !isCompared || pairs.some(({ from, to }) => hasGrown(each[from], each[to]));
+    return { label: labels[kind] ?? kind, each, isShown };
   });
 }
 
@@ -117,13 +130,19 @@ function measureStep(rounds: readonly Data[], kind: string): Step | undefined {
   return { bytes, ms, rounds: ended.length || found.length };
 }
 
-/** Between any two configurations, since a matrix may list its values in any order. */
-function hasGrown(each: readonly (Step | undefined)[]): boolean {
-  const [sizes, timesMs] = [each.map((step) => step?.bytes ?? 0), each.map((step) => step?.ms ?? 0)];
-  const [shortestMs, longestMs] = [Math.min(...timesMs), Math.max(...timesMs)];
+/** Whether the rounds of one configuration had more data or asked for more load than those of another. */
+function isHeavier(one: readonly Data[], other: readonly Data[]): boolean {
+  const size = (rounds: readonly Data[]): number => findMedian(rounds.map((data) => data.databaseBytes)) ?? 0;
+  const rate = ([data]: readonly Data[]): number =>
+    data?.background?.rate === 'max' ? Infinity : (data?.background?.rate ?? 0);
+  return size(one) > GROWTH_OF_BYTES * size(other) || rate(one) > rate(other);
+}
+
+function hasGrown(from: Step | undefined, to: Step | undefined): boolean {
+  if (!to || !from || to.ms === null) return to !== undefined;
+  const fromMs = from.ms ?? Infinity;
   return (
-    Math.max(...sizes) > GROWTH * Math.min(...sizes) ||
-    longestMs > Math.max(GROWTH * shortestMs, shortestMs + LEAST_GROWTH_MS) ||
-    each.some((step) => step?.ms === null)
+    (to.bytes ?? 0) > GROWTH_OF_BYTES * (from.bytes ?? Infinity) ||
+    to.ms > Math.max(GROWTH_OF_TIME * fromMs, fromMs + LEAST_GROWTH_MS)
   );
 }
