@@ -7,7 +7,7 @@ act: >
 description: >
   Both standbys are killed. With asynchronous replication the leader goes on; with synchronous replication it goes
   on when Patroni has taken them out of synchronous_standby_names, and in strict mode not before one is back. It
-  runs in every replication mode (`--replication`); docs/reference/results/sync.md compares them.
+  runs in every replication mode (`--replication`); docs/reference/results.md#replication-modes compares them.
 reference: Patroni's docs/replication_modes.rst
 tags: [replica, replication-modes]
 stack: { topology: haproxy, profile: fast }

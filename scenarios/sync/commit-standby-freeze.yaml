@@ -7,7 +7,7 @@ act: >
 description: >
   A standby that commits wait for is frozen: it keeps its connection and confirms nothing. With asynchronous
   replication no commit waits for it, with a quorum any other standby does; with named standbys every commit waits
-  until Patroni picks others. It runs in every replication mode (`--replication`); docs/reference/results/sync.md compares
+  until Patroni picks others. It runs in every replication mode (`--replication`); docs/reference/results.md#replication-modes compares
   them.
 reference: Patroni's docs/replication_modes.rst
 tags: [replica, replication-modes]

@@ -8,7 +8,7 @@ description: >
   Both standbys are killed, and ten seconds later the leader. The standbys are started again, the leader is not, for
   40 s. With asynchronous replication one of them is promoted, without what the leader had acknowledged alone. In
   synchronous mode the leader had taken them out of synchronous_standby_names, if it acknowledged anything without
-  them, and none of them may be promoted. It runs in every replication mode (`--replication`); docs/reference/results/sync.md
+  them, and none of them may be promoted. It runs in every replication mode (`--replication`); docs/reference/results.md#replication-modes
   compares them.
 reference: Patroni's docs/replication_modes.rst, patroni#3327
 tags: [leader, replica, replication-modes]

@@ -4,7 +4,6 @@ import { composeDirectory } from '../../core/paths.js';
 import { scenarioJsonSchema } from '../../scenario/file/json-schema.js';
 import { markdownTable, tableRows } from './readme-sections.js';
 import { referenceTables } from './scenario-reference.js';
-import { subjectIndex } from './subject-pages.js';
 import { knownBugsTable } from './known-bugs.js';
 import { listProcedures } from './procedure-table.js';
 import { TIMINGS_PAGE } from './timings/page.js';
@@ -21,7 +20,6 @@ export function derivedSections(): Record<string, Record<string, string>> {
       pgjdbc: quoteExample('java', 'drivers', 'Db.java'),
     },
     'docs/reference/procedures.md': { procedures: listProcedures() },
-    'docs/reference/results.md': { subjects: subjectIndex() },
     'docs/reference/findings.md': { bugs: knownBugsTable() },
     'docs/reference/faults.md': { faults },
     'docs/reference/expectations.md': { expectations },

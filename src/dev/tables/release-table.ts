@@ -3,13 +3,13 @@ import { DEFAULT_SUITE, SUITES } from '../../core/packages.js';
 import { tellingRuns } from '../../run/output/find-runs.js';
 import { fileOfScenario, loadScenarios } from '../../scenario/file/find.js';
 import { markdownTable, tableRows } from './readme-sections.js';
-import { readSection, resultsPage, writeSections } from './write-page.js';
+import { readSection, writeSections } from './write-page.js';
 import { scenarioLink } from './scenario-link.js';
 
-const PAGE = resultsPage('releases');
+const PAGE = 'docs/reference/releases.md';
 
 /**
- * Writes the table of docs/reference/results/releases.md: the verdict of each scenario on each Debian release but the default, from
+ * Writes the table of docs/reference/releases.md: the verdict of each scenario on each Debian release but the default, from
  * the runs of `patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one scenario or
  * one release can be run by itself. Usage: `npm run releases`.
  */
@@ -20,7 +20,7 @@ const [oldHead = [], ...oldRows] = tableRows(readSection(PAGE, 'releases'));
 const names = oldRows.map(([link = '']) => /([\w-]+)\.yaml\)/.exec(link)?.[1] ?? '');
 const passedBefore: string[] = readSection(PAGE, 'passing').match(/[\w-]+/g) ?? [];
 
-// The default release has its figures on the pages of the subjects.
+// The default release has its figures on the page of results.
 const columns = SUITES.filter((suite) => suite !== DEFAULT_SUITE).map((suite) => {
   const index = oldHead.findIndex((cell) => cell.startsWith(`\`${suite}\``));
   const cells = new Map<string, string>();

@@ -10,14 +10,14 @@ import { formatWriteOutages, formatCount } from '../../verdict/report/format.js'
 import { fileOfScenario, loadScenarios } from '../../scenario/file/find.js';
 import { median } from '../../core/median.js';
 import { markdownTable } from './readme-sections.js';
-import { storedRows, subjectOf, writeSubject } from './subject-pages.js';
+import { storedRows, subjectOf, writeSubject } from './subject-sections.js';
 import { writeSections } from './write-page.js';
 import { derivedSections } from './derived-sections.js';
 import { describeExpected } from './expected-cells.js';
 import { scenarioLink } from './scenario-link.js';
 
 /**
- * Writes the tables of scenarios in docs/reference/results/, and all derived sections. A scenario without a run keeps its row,
+ * Writes the tables of scenarios in docs/reference/results.md, and all derived sections. A scenario without a run keeps its row,
  * or gets one with what its file expects. Also writes durations.json, by which the suite distributes scenarios.
  * Usage: `npm run table -- DIR`.
  */
@@ -66,7 +66,7 @@ for (const subject of new Set(rows.map((row) => row.subject))) {
 }
 for (const [page, sections] of Object.entries(derivedSections())) await writeSections(page, sections);
 process.stdout.write(
-  `docs/reference/results: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
+  `docs/reference/results.md: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
 );
 
 /** Runs with the given verdict, newest first. */

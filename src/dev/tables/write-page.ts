@@ -4,11 +4,6 @@ import { execa } from 'execa';
 import { packageRoot } from '../../core/paths.js';
 import { sectionOf, withSection } from './readme-sections.js';
 
-/** The page with the results of one subject, relative to the package. */
-export function resultsPage(subject: string): string {
-  return `docs/reference/results/${subject}.md`;
-}
-
 /** Reads a generated section of a page, whose path is relative to the package. */
 export function readSection(page: string, name: string): string {
   return sectionOf(readFileSync(join(packageRoot(), page), 'utf8'), name);
