@@ -52,6 +52,8 @@ import { createAimer } from './steps/aim.js';
 import { VerdictFollower } from './steps/follow-verdict.js';
 import { maskScenario } from '../scenario/file/mask.js';
 import { awaitLateOutage } from './load/late-outage.js';
+import { showNodesIn } from '../core/node-names.js';
+import { rememberCluster } from './stack/kept-cluster.js';
 
 /** A route without an acknowledged write for this long is down, even under the slowest load. */
 const SILENT_MS = 3000;
@@ -91,13 +93,17 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const known = { startedAt: startedAt.toISOString(), seed: options.seed };
   const result = { ...judge(maskScenario(options.scenario), recorder.events, packageVersion()), ...known };
   const failure = weighNoCluster(ended, result.verdict);
-  if (failure) failure.message = recorder.mask.maskMessage(failure.message);
+  if (failure) failure.message = showNodesIn(recorder.mask.maskMessage(failure.message), result.nodeNames);
   // A full disk must not hide the verdict.
   const unwritten = await writeReports(directory, result, recorder.events, options.reproduce).then(
     () => null,
     asChaosError,
   );
   const kept = options.keep && run.cluster && { keptCluster: run.cluster };
+  if (kept) {
+    const command = options.reproduce ?? `a run of ${options.scenario.name}`;
+    rememberCluster({ cluster: kept.keptCluster, nodeNames: result.nodeNames, startedAt: known.startedAt, command });
+  }
   return { result, events: recorder.events, directory: directory.path, failure: failure ?? unwritten, ...kept };
 }
 
@@ -224,7 +230,7 @@ class Run implements RunState {
       return awaitRecovered();
     };
     const patient = { ...context, view: this.view, listUnanswered: workload.listUnanswered };
-    const steps = this.options.liveSteps?.(this, targets) ?? scenario.steps;
+    const steps = this.options.liveSteps?.(this, ready) ?? scenario.steps;
     await runRounds(
       { ...scenario, steps },
       {

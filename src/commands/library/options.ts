@@ -1,6 +1,7 @@
 import type { ReplicationMode } from '../../cluster/topology/replication-modes.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { Packages, Suite } from '../../core/packages.js';
+import type { Settings } from './spelling.js';
 
 type OneOrMore = string | readonly string[] | undefined;
 
@@ -19,7 +20,7 @@ export interface TestClusterOptions {
   /** The other name of `config`, for one path. */
   stack?: string | undefined;
   /** Settings that win over the scenario's and your files: `{ ttl: 25, loop_wait: 5 }`, or `'loop_wait=5'` as in `--set`. */
-  set?: Readonly<Record<string, string | number | boolean | undefined>> | OneOrMore;
+  set?: Settings | OneOrMore;
   /** The longest that writes may be down, for the cluster and for each client: `30s`. It adds to `expect`. */
   rto?: string | 0 | undefined;
   /** How much of the acknowledged writes may be lost: `0`, or a span of them such as `5s`. It adds to `expect`. */
@@ -54,7 +55,7 @@ export interface TestClusterOptions {
   walToReplay?: string | undefined;
   /** Leave the stack running; `patroni-chaos down` removes it. Default: false. */
   keep?: boolean | undefined;
-  /** Use the stack that `patroni-chaos up` left running. Default: whether PATRONI_CHAOS_ATTACH is 1. */
+  /** Use the stack that `patroni-chaos up` left running. Default: whether PATRONI_CHAOS_ATTACH is 1, or its name. */
   attach?: boolean | undefined;
   /** Aborting it ends the run cleanly: faults are healed, the stack is taken down, the reports are written. */
   signal?: AbortSignal | undefined;

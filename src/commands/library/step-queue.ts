@@ -17,6 +17,7 @@ import { YamlSource } from '../../core/yaml/source.js';
 import { versionIssues } from '../../scenario/file/checks/versions.js';
 import { withImpliedAddOns } from '../../scenario/file/implied-add-ons.js';
 import { stepVariant } from '../../scenario/file/step-variant.js';
+import { resolveStepNames, showNodesInIssues } from '../../scenario/file/node-names.js';
 
 interface Request {
   /** Called when it is the request's turn. Null: there is nothing to do. */
@@ -75,9 +76,15 @@ export class StepQueue implements AsyncIterable<Step> {
     return this.request(() => (issuesOfNext(step, scenario, this.context).length === 0 ? step : null));
   }
 
-  /** Lets the run go on to its end, after the steps that are queued and a heal. */
-  close(): void {
+  /** Runs `task` after the steps that are queued, and before later ones. */
+  async runBetweenSteps(task: () => Promise<unknown>): Promise<void> {
+    await this.request(() => task().then(() => null));
+  }
+
+  /** Lets the run go on to its end, after the steps that are queued, those that `addLast` queues, and a heal. */
+  close(addLast?: () => Promise<void>): void {
     this.isInLoop = false;
+    addLast?.().catch(this.run.crash);
     this.healAll().catch(this.run.crash);
     this.emitter.emit('request', null);
   }
@@ -129,11 +136,18 @@ function nextStep(input: StepInput, scenario: Scenario, context: StackContext): 
   const { data, error } = schema.safeParse(source.value);
   const step = data?.steps[0];
   const problems = step
-    ? issuesOfNext(step, scenario, context)
+    ? resolveAndCheck(step, scenario, context)
     : explain(error?.issues ?? [], source, { schema, variantOf: stepVariant });
   if (step && problems.length === 0) return step;
   const lines = problems.map(({ message }) => `${JSON.stringify(input)}: ${message}`);
   throw new UsageError(lines.join('\n'), { code: 'STEP_INVALID' });
+}
+
+/** Gives the step our names of its nodes. The issues have the user's. */
+function resolveAndCheck(step: Step, scenario: Scenario, context: StackContext): Issue[] {
+  const { nodeNames } = scenario.stack;
+  const unknown = resolveStepNames(step, context.topology, nodeNames);
+  return unknown.length > 0 ? unknown : showNodesInIssues(issuesOfNext(step, scenario, context), nodeNames);
 }
 
 /** Why a step cannot come next. Expectations are left out, since later steps may still meet them. */

@@ -43,10 +43,19 @@ import { hasOnlyCause } from '../explain/heading/heading.js';
 import { FULL_ROOM } from './result/room.js';
 import { formatTestError } from './test-errors.js';
 import { waySection } from './way.js';
+import { renameNodes, renameNodesInEvents } from './node-names.js';
 
-export interface RunDocumentOptions extends Pick<ResultContext, 'reproduce' | 'retry' | 'packageFolder'> {
+export interface RunDocumentOptions extends Pick<ResultContext, 'reproduce' | 'retry'> {
   /** Files next to the page that it may link to: `run.json`, `logs/patroni1.log`. None by default. */
   beside?: readonly string[];
+  parent?: Parent | undefined;
+}
+
+/** The campaign of which a run is a round. */
+export interface Parent {
+  /** "round 3 with new.yml" */
+  place: string;
+  link: Span;
 }
 
 export interface RunDocument extends Document {
@@ -80,10 +89,11 @@ export function renderMarkdown(
 
 /** The report of a run, from which the page, the Markdown and the terminal's summaries are made. */
 export function describeRun(
-  judged: RunResult,
-  events: readonly HistoryEvent[],
-  { beside = [], ...context }: RunDocumentOptions = {},
+  stored: RunResult,
+  recorded: readonly HistoryEvent[],
+  { beside = [], parent, ...context }: RunDocumentOptions = {},
 ): RunDocument {
+  const [judged, events] = [renameNodes(stored), renameNodesInEvents(recorded, stored.nodeNames)];
   const { reproduce } = context;
   const isMeasured = wasMeasured(judged, events);
   const { headline, groups } = drawResult(isFoundBug(judged) ? omitFixes(judged) : judged, context, isMeasured);
@@ -94,9 +104,14 @@ export function describeRun(
   const isRepeatable = reproduce !== undefined && !result.testErrors && !result.isApplicationTest;
   const label = isFoundBug(result) ? 'FOUND' : VERDICT_LABELS[verdict];
   return {
-    title: `${label} ${scenario}`,
+    title: `${label} ${scenario}${parent ? `, ${parent.place}` : ''}`,
     verdict: { label, tone: isFoundBug(result) ? 'pass' : verdict },
-    subject: [strong(scenario), ' ', soft(reference === null ? title : `${title} (${reference})`)],
+    subject: [
+      strong(parent ? `${scenario}, ${parent.place}` : scenario),
+      ' ',
+      soft(reference === null ? title : `${title} (${reference})`),
+      parent ? [' · ', { ...parent.link, markdownHref: null }] : [],
+    ],
     headline,
     notes: [
       (result.testErrors ?? []).map((error) => ({ code: formatTestError(error) })),
