@@ -83,6 +83,6 @@ it('gives a cluster its stack file and the other choices', async () => {
 });
 
 it('has every option in the manual', () => {
-  const page = readFileSync(join(packageRoot(), 'docs/reference/library.md'), 'utf8');
+  const page = readFileSync(join(packageRoot(), 'docs/guides/library.md'), 'utf8');
   expect(ALL_OPTIONS.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
 });
