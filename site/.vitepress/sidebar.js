@@ -3,8 +3,9 @@ import { join } from 'node:path';
 
 /** Makes a group of each table in the manual's index, which has the guides first. */
 export function readSidebar(docs) {
-  const blocks = readFileSync(join(docs, 'README.md'), 'utf8').split('\n\n');
-  return blocks
+  const [contents] = readFileSync(join(docs, 'README.md'), 'utf8').split('## What patroni-chaos does not do');
+  return contents
+    .split('\n\n')
     .filter((block) => block.startsWith('|'))
     .map((table) => {
       const subject = table.split('|')[1].trim();
