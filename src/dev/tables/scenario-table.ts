@@ -23,7 +23,7 @@ import { scenarioLink } from './scenario-link.js';
  */
 const out = process.argv[2] ?? 'reports/ci/catalogue';
 const DURATIONS = join(scenariosDirectory(), 'tests', 'support', 'durations.json');
-const HEAD = ['scenario', 'what happens', 'write outage', 'leader', 'then'];
+const HEAD = ['scenario', 'write outage', 'leader', 'then'];
 /** A scenario's duration is the median of this many runs: one in five may wait for a minute where the others do not. */
 const LAST_RUNS = 5;
 /** A replica that streams again faster than this had never stopped. */
@@ -41,18 +41,18 @@ const MEANS: Readonly<Record<string, string>> = {
 /** The bugs of the track record have a table of their own. */
 const found = (await loadScenarios(scenariosDirectory())).filter(({ scenario }) => !scenario.bug);
 const measured = found.map(({ scenario }) => {
-  const { name, title, tags } = scenario;
+  const { name, tags } = scenario;
   const planted = tags.includes('planted');
-  return { name, title, planted, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
+  return { name, planted, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
 });
 const before = storedRows();
-const rows = measured.map(({ name, title, planted, runs: [result] }) => {
+const rows = measured.map(({ name, planted, runs: [result] }) => {
   const file = fileOfScenario(name) ?? name;
   const cells = result
     ? [outagesOf(result), leaderOf(result), findingsOf(result, planted)]
-    : (before.get(name)?.slice(2, 5) ?? describeExpected(readFileSync(file, 'utf8')));
+    : (before.get(name)?.slice(1) ?? describeExpected(readFileSync(file, 'utf8')));
   const subject = subjectOf(file);
-  return { subject, cells: [scenarioLink(name), title, ...cells] };
+  return { subject, cells: [scenarioLink(name), ...cells] };
 });
 const durations = measured.flatMap(({ name, runs }) => {
   const lastMs = runs.slice(0, LAST_RUNS).map(({ durationMs }) => durationMs);
