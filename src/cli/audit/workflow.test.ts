@@ -55,7 +55,7 @@ it("the manual's workflow for audits uses commands and options that exist", asyn
 it("the manual's workflow for timing reports uses commands and options that exist", async () => {
   expect(await Promise.all(callsIn('timing').map(parsed))).toMatchObject([
     { command: 'setup' },
-    { command: 'campaign', operands: ['leader-kill'], options: { runs: 10, saveBaseline: true } },
+    { command: 'campaign', operands: ['leader-kill'], options: { config: ['cluster'], saveBaseline: true } },
     { command: 'report', operands: ['reports'] },
   ]);
 });
