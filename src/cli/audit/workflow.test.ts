@@ -10,7 +10,7 @@ interface Workflow {
   jobs?: Record<string, { steps: { run?: string }[] }>;
 }
 
-const page = ['ci', 'ci-audit'].map((name) => readFileSync(join(packageRoot(), `docs/guides/${name}.md`))).join('\n');
+const page = readFileSync(join(packageRoot(), 'docs/guides/ci.md'), 'utf8');
 const sample = join(packageRoot(), 'compose/examples/failover-tests/.github/workflows/failover.yml');
 const quoted = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text = '']) => text);
 const texts = [readFileSync(sample, 'utf8'), ...quoted];
@@ -55,7 +55,7 @@ it("the manual's workflow for audits uses commands and options that exist", asyn
 it("the manual's workflow for timing reports uses commands and options that exist", async () => {
   expect(await Promise.all(callsIn('timing').map(parsed))).toMatchObject([
     { command: 'setup' },
-    { command: 'campaign', operands: ['leader-kill'], options: { runs: 10, saveBaseline: true } },
+    { command: 'campaign', operands: ['leader-kill'], options: { config: ['cluster'], saveBaseline: true } },
     { command: 'report', operands: ['reports'] },
   ]);
 });

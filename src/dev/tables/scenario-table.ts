@@ -10,20 +10,20 @@ import { formatWriteOutages, formatCount } from '../../verdict/report/format.js'
 import { fileOfScenario, loadScenarios } from '../../scenario/file/find.js';
 import { median } from '../../core/median.js';
 import { markdownTable } from './readme-sections.js';
-import { storedRows, subjectOf, writeSubject } from './subject-pages.js';
+import { storedRows, subjectOf, writeSubject } from './subject-sections.js';
 import { writeSections } from './write-page.js';
 import { derivedSections } from './derived-sections.js';
 import { describeExpected } from './expected-cells.js';
 import { scenarioLink } from './scenario-link.js';
 
 /**
- * Writes the tables of scenarios in docs/reference/results/, and all derived sections. A scenario without a run keeps its row,
+ * Writes the tables of scenarios in docs/reference/results.md, and all derived sections. A scenario without a run keeps its row,
  * or gets one with what its file expects. Also writes durations.json, by which the suite distributes scenarios.
  * Usage: `npm run table -- DIR`.
  */
 const out = process.argv[2] ?? 'reports/ci/catalogue';
 const DURATIONS = join(scenariosDirectory(), 'tests', 'support', 'durations.json');
-const HEAD = ['scenario', 'what happens', 'write outage', 'leader', 'then'];
+const HEAD = ['scenario', 'write outage', 'leader', 'then'];
 /** A scenario's duration is the median of this many runs: one in five may wait for a minute where the others do not. */
 const LAST_RUNS = 5;
 /** A replica that streams again faster than this had never stopped. */
@@ -41,18 +41,18 @@ const MEANS: Readonly<Record<string, string>> = {
 /** The bugs of the track record have a table of their own. */
 const found = (await loadScenarios(scenariosDirectory())).filter(({ scenario }) => !scenario.bug);
 const measured = found.map(({ scenario }) => {
-  const { name, title, tags } = scenario;
+  const { name, tags } = scenario;
   const planted = tags.includes('planted');
-  return { name, title, planted, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
+  return { name, planted, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
 });
 const before = storedRows();
-const rows = measured.map(({ name, title, planted, runs: [result] }) => {
+const rows = measured.map(({ name, planted, runs: [result] }) => {
   const file = fileOfScenario(name) ?? name;
   const cells = result
     ? [outagesOf(result), leaderOf(result), findingsOf(result, planted)]
-    : (before.get(name)?.slice(2, 5) ?? describeExpected(readFileSync(file, 'utf8')));
+    : (before.get(name)?.slice(1) ?? describeExpected(readFileSync(file, 'utf8')));
   const subject = subjectOf(file);
-  return { subject, cells: [scenarioLink(name), title, ...cells] };
+  return { subject, cells: [scenarioLink(name), ...cells] };
 });
 const durations = measured.flatMap(({ name, runs }) => {
   const lastMs = runs.slice(0, LAST_RUNS).map(({ durationMs }) => durationMs);
@@ -66,7 +66,7 @@ for (const subject of new Set(rows.map((row) => row.subject))) {
 }
 for (const [page, sections] of Object.entries(derivedSections())) await writeSections(page, sections);
 process.stdout.write(
-  `docs/reference/results: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
+  `docs/reference/results.md: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
 );
 
 /** Runs with the given verdict, newest first. */
