@@ -76,7 +76,7 @@ describe('the comparison with a baseline', () => {
     const comparison = compareWithBaseline(around(60_000, 3, 6), around(22_700, 3, 1), 'b', DEFAULT_MAX_REGRESSION);
     expect(comparison.outcome).toBe('inconclusive');
     expect(comparison.cells[0]?.sentence).toMatch(
-      /^Not compared with the baseline \(median .* now, 3 rounds against 3\)\.$/,
+      /^Not compared with the baseline: it has 3 usable rounds \(median .* now, 3 rounds against 3\)\.$/,
     );
     expect(against(campaignByHand([cellByHand([])])).outcome).toBe('inconclusive');
   });

@@ -4,7 +4,7 @@ import { findCounterpart, listMissingClients, listScenarioDifferences } from './
 import { findBaselineDelta } from './delta.js';
 import { omitUndecided } from './undecided.js';
 import { compareClients } from './client-comparison.js';
-import { changesOf } from './effects.js';
+import { changesOf, findMedians } from './effects.js';
 import { alignPlannedOutages } from './planned-outages.js';
 import { compareExtraOutages } from './extra-outages.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
@@ -25,6 +25,7 @@ import {
   formatSampleSizes,
   formatStatistic,
 } from './format-measures.js';
+import { LEAST_FOR_COMPARISON } from './sample-size.js';
 import { commonVersions } from './versions.js';
 import { markIncomparableRounds, NO_CUT } from './comparable-rounds.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';
@@ -210,6 +211,7 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     outageOutcome: found,
     lossOutcome,
     allowedMs: allowed,
+    medians: findMedians([{ before, after }], measure),
     changes,
     ...(clients.length > 0 && { clients }),
     outcome,
@@ -247,7 +249,10 @@ function describeComparison(
   const sizes = formatSampleSizes(rounds, before);
   if (shift?.hasLowerBounds && outcome === 'inconclusive')
     return { summary: `Not compared with the baseline: ${NO_LENGTH}`, numbers: sizes };
-  if (shift?.interval.low == null) return { summary: 'Not compared with the baseline', numbers: sizes };
+  if (shift?.interval.low == null) {
+    const why = before < LEAST_FOR_COMPARISON ? `: it has ${formatCount(before, 'usable round')}` : '';
+    return { summary: `Not compared with the baseline${why}`, numbers: sizes };
+  }
   const change = excludesZero(shift.interval) ? `${describeChange(measure, shift)} than in the baseline` : null;
   const numbers = `95 % CI ${formatShiftInterval(shift)}, ${sizes}, p ${formatP(shift.p)}`;
   const limit = `the ${formatDuration(allowed)} that are allowed`;

@@ -391,8 +391,9 @@ export interface CellComparison {
   allowedMs: number;
   changes: Partial<Record<Measure, Shift>>;
   outcome: ComparisonOutcome;
-  /** Absent in older campaigns, like `baselineCell`. */
+  /** Absent in older campaigns, like `medians` and `baselineCell`. */
   delta?: Delta;
+  medians?: Effect['medians'];
   /** The baseline's rounds, as far as the chart needs them. */
   baselineCell?: Cell;
   /** Absent without services and drivers. */

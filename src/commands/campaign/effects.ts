@@ -99,11 +99,14 @@ function keepDecided({ before, after }: Pair): Pair {
   return { before: omitUndecided(before), after: omitUndecided(after) };
 }
 
-function findMedians(pairs: readonly Pair[], total: Total): Effect['medians'] {
+/** The medians that a heading tells. They are those of the chart, unless further outages matter. */
+export function findMedians(pairs: readonly Pair[], total: Total): Effect['medians'] {
   const pool = (side: keyof Pair, measure: Total) => summarize(pairs.flatMap((one) => listSamples(one[side], measure)));
-  const hasFurther = (side: keyof Pair): boolean =>
-    (pool(side, total)?.p50Ms ?? 0) - (pool(side, 'writeOutage')?.p50Ms ?? 0) >= NOTABLE_MS;
-  const measure = total === 'downtime' && !hasFurther('before') && !hasFurther('after') ? 'writeOutage' : total;
+  const findFurtherMs = (side: keyof Pair): number =>
+    (pool(side, total)?.p50Ms ?? 0) - (pool(side, 'writeOutage')?.p50Ms ?? 0);
+  const [beforeMs, afterMs] = [findFurtherMs('before'), findFurtherMs('after')];
+  const isSlight = Math.max(beforeMs, afterMs) < NOTABLE_MS && Math.abs(afterMs - beforeMs) < NOTABLE_MS / 2;
+  const measure = total === 'downtime' && isSlight ? 'writeOutage' : total;
   return { measure, before: pool('before', measure), after: pool('after', measure) };
 }
 

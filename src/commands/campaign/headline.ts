@@ -121,7 +121,8 @@ function chooseHeadline(result: Result): Headline {
 /** Both medians, if the outage of the only configuration has decided the comparison. */
 function describeBaseline({ analysis }: Result, { cells, outcome }: Comparison): Headline {
   const cell = cells.find((one) => one.outcome === outcome);
-  const now = analysis[0]?.distributions.find(({ measure }) => measure === cell?.measure);
+  const measure = cell?.medians?.measure ?? cell?.measure;
+  const now = analysis[0]?.distributions.find((one) => one.measure === measure);
   const shift = cell?.changes[cell.measure];
   if (
     cell?.outageOutcome !== outcome ||
@@ -134,8 +135,10 @@ function describeBaseline({ analysis }: Result, { cells, outcome }: Comparison):
   if (outcome === 'inconclusive' && shift.hasLowerBounds) return { text: cell.summary };
   const lead = { none: 'No regression', regression: 'Regression', inconclusive: 'More rounds are needed' }[outcome];
   const what = cell.measure === 'harmlessCut' ? 'the longest harmless cut was' : 'writes were down for';
-  const length = `${formatStatistic(now, 'p50Ms')}${cell.measure === 'downtime' ? ' in all' : ''}`;
-  const before = formatLength(cell.baselineP50Ms, cell.lowerBounds?.includes('baselineP50Ms'));
+  const length = `${formatStatistic(now, 'p50Ms')}${measure === 'downtime' ? ' in all' : ''}`;
+  const before = cell.medians
+    ? formatStatistic(cell.medians.before, 'p50Ms')
+    : formatLength(cell.baselineP50Ms, cell.lowerBounds?.includes('baselineP50Ms'));
   const text = `${lead}: ${what} ${length}, ${excludesZero(shift.interval) ? 'instead of' : 'against'} ${before} in the baseline.`;
   return { text, told: { outage: true, baseline: true } };
 }

@@ -160,6 +160,18 @@ it('a baseline keeps a round whose limit another failure would miss', async () =
   expect((await readCampaign(file)).cells[0]?.rounds[0]?.advice).toEqual(advice);
 });
 
+it.for([
+  [100, 'down for 3.08 s, instead of 7.08 s'],
+  [2000, 'down for 5.08 s in all, instead of 7.08 s'],
+] as const)('a heading has the medians of the chart, unless further outages matter: %i ms', ([furtherMs, text]) => {
+  const rounds = roundsAround(3000, 4).map((round) => {
+    const longestMs = round.writeOutageMs ?? 0;
+    return { ...round, writeOutages: { count: 2, longestMs, totalMs: longestMs + furtherMs } };
+  });
+  const baseline = campaignByHand([cellByHand(roundsAround(7000, 4))]);
+  expect(compare(campaignByHand([cellByHand(rounds)]), baseline).result.headline).toContain(text);
+});
+
 describe('undecided rounds', () => {
   const undecide = (round: Round): Round => ({
     ...round,

@@ -194,8 +194,8 @@ function measureBaseline({ comparison }: Entry, told: Told): Measurement[] {
   const medians = measure === 'downtime' ? `all outages ${before} then, ${now} now` : `median ${before} then`;
   const rows = [
     compare('baseline', outageOutcome, comparison.allowedMs, [
-      !told.baseline && medians,
-      describeShift(changes[measure], [comparison.baselineP50Ms, comparison.p50Ms]),
+      !told.baseline && comparison.baselineP50Ms !== null && medians,
+      describeShift(changes[measure], [comparison.medians?.before?.p50Ms, comparison.medians?.after?.p50Ms]),
       outageOutcome === 'regression' && describePhaseOfChange(comparison),
     ]),
     ...clients
