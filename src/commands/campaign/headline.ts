@@ -122,7 +122,7 @@ function chooseHeadline(result: Result): Headline {
 function describeBaseline({ analysis }: Result, { cells, outcome }: Comparison): Headline {
   const cell = cells.find((one) => one.outcome === outcome);
   const measure = cell?.medians?.measure ?? cell?.measure;
-  const now = analysis[0]?.distributions.find((one) => one.measure === measure);
+  const now = cell?.medians?.after ?? analysis[0]?.distributions.find((one) => one.measure === measure);
   const shift = cell?.changes[cell.measure];
   if (
     cell?.outageOutcome !== outcome ||

@@ -172,6 +172,13 @@ it.for([
   expect(compare(campaignByHand([cellByHand(rounds)]), baseline).result.headline).toContain(text);
 });
 
+it('a heading has both medians if only the baseline had further outages', () => {
+  const writeOutages = { count: 2, longestMs: 7000, totalMs: 9000 };
+  const baseline = campaignByHand([cellByHand(roundsAround(7000, 4).map((round) => ({ ...round, writeOutages })))]);
+  const { headline } = compare(campaignByHand([cellByHand(roundsAround(15_000, 4))]), baseline).result;
+  expect(headline).toBe('Regression: writes were down for 15.1 s in all, instead of 9.00 s in the baseline.');
+});
+
 describe('undecided rounds', () => {
   const undecide = (round: Round): Round => ({
     ...round,
