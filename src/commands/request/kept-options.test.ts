@@ -7,7 +7,11 @@ import { addKeptOptions } from './kept-options.js';
 const FILES = join(packageRoot(), 'compose/examples/lab-c');
 
 it.each([
-  [{}, { config: [FILES], tls: true, for: 'x' }, { config: [shownPath(FILES)], tls: true }],
+  [
+    {},
+    { config: [FILES], tls: true, for: 'x' },
+    { config: [shownPath(FILES)], tls: true, userOptions: { needsAttach: true } },
+  ],
   [
     { profile: undefined },
     { topology: 'consul', profile: 'production' },

@@ -45,7 +45,13 @@ export function addKeptOptions(given: Given, kept: KeptOptions): Given {
   const inherited = Object.entries({ ...others, ...files, topology: hasFiles ? topology : undefined }).filter(
     ([name, value]) => value !== undefined && !taken.has(name),
   );
-  return { ...Object.fromEntries([...inherited, ...own]), ...(allSet.length > 0 && { set: allSet }) };
+  // Only --attach can repeat such a run.
+  const needsAttach = inherited.some(([name]) => name === 'tls' || name === 'topology');
+  return {
+    ...Object.fromEntries([...inherited, ...own]),
+    ...(needsAttach && { userOptions: { needsAttach } }),
+    ...(allSet.length > 0 && { set: allSet }),
+  };
 }
 
 /** The same for all spellings of a setting. */

@@ -6,6 +6,7 @@ export const userOptionsSchema = z.strictObject({
   config: z.array(z.string()).optional().describe("The cluster's files and folders, as `--config` named them."),
   profile: z.string().optional().describe('`--profile`, if it was given beside those files.'),
   hasReleasesOfFiles: z.literal(true).optional().describe('No option has chosen a release, so those files did.'),
+  needsAttach: z.literal(true).optional().describe('It has an option of `up` that no other command takes.'),
   set: z.array(z.string()).optional().describe('The settings of `--set`: ttl=25.'),
   rtoMs: z.number().nonnegative().optional().describe('`--rto`: the longest that writes may be down.'),
   rpoMs: z.number().nonnegative().optional().describe('`--rpo`: the span of acknowledged writes that may be lost.'),

@@ -38,7 +38,13 @@ export function formatServiceOptions(scenario: {
 }
 
 /** A service that runs already cannot know a new stack, so the command that repeats its run has `--attach`. */
-export function detectAttach({ clients, stack }: Parameters<typeof formatServiceOptions>[0]): { needsAttach?: true } {
+export function detectAttach({
+  clients,
+  stack,
+  userOptions,
+}: Parameters<typeof formatServiceOptions>[0] & { userOptions?: { needsAttach?: true | undefined } | undefined }): {
+  needsAttach?: true;
+} {
   const isRunning = clientsOf(clients).some(({ url, command, image }) => url !== undefined && !command && !image);
-  return isRunning && !stack.project ? { needsAttach: true } : {};
+  return (isRunning && !stack.project) || userOptions?.needsAttach ? { needsAttach: true } : {};
 }
