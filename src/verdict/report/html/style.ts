@@ -145,7 +145,7 @@ outline:1px dashed var(--predicted-line)}
 .key.whisker{background:none;border-left:1.5px solid var(--ink);border-right:1.5px solid var(--ink);border-radius:0;
 height:8px}
 @media screen and (max-width:720px){main{padding:14px 12px 40px}h1{font-size:20px}section{padding:14px 12px}
-.rows{grid-template-columns:minmax(56px,max-content) 1fr;gap:6px 8px}header .rows{padding:0;gap:6px 10px}
+.rows{grid-template-columns:minmax(56px,max-content) 1fr;gap:6px 8px}.rows .rows{grid-template-columns:fit-content(50%) 1fr}.rows .rows dt{overflow-wrap:anywhere}header .rows{padding:0;gap:6px 10px}
 dl.measurements{display:block;padding:10px}.measurements dd{margin:0 0 4px 18px}.panel>summary{padding:9px 12px}
 .cards{grid-template-columns:1fr 1fr;gap:8px}.card{padding:10px 12px}.card b{font-size:18px}
 
