@@ -125,6 +125,14 @@ describe('the stack of `up`', () => {
     expect(stdout).toContain('synchronous_mode: false');
   });
 
+  it('is listed, and says again how to reach it', async () => {
+    const [name = ''] = printed.split(' ');
+    const listed: unknown = JSON.parse((await startCli(['up', '--list', '--json'])).stdout);
+    expect(listed).toMatchObject([{ project: name, command: 'patroni-chaos up' }]);
+    const listClients = (text: string) => text.match(/^ {2}(export|psql|patroni-chaos) .*/gm);
+    expect(listClients((await startCli(['up', '--show', name])).stdout)).toEqual(listClients(printed));
+  });
+
   it('serves `run`, but no scenario for another stack', async () => {
     const run = (...args: string[]) => startCli(['run', ...args, '--attach', '--out', join(project, 'runs')]);
     const other = await run('switchover', '--profile', 'production');

@@ -74,7 +74,7 @@ export interface UpCommandOptions extends KeptOptions {
  * its own number where that is free.
  */
 export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
-  const { stack: named, userOptions } = await chooseStack(options);
+  const { stack: named, userOptions, expect } = await chooseStack(options);
   const [typed, chosen] = [formatStackOptions(maskOptions(options)), await pinOptions(options)];
   // The user, or a run that attaches, may run any command on it.
   const { topology, settings } = await resolveStack(isolateByDefault(named));
@@ -115,7 +115,9 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     })
     .finally(() => journal.discard());
   const { nodeNames } = named;
-  const kept = { cluster, nodeNames, scenario: chosen.for ?? 'leader-kill' };
+  const canAttach = chosen.for === undefined || (!named.fresh && expect?.rejoin !== 'never');
+  if (!canAttach) notify(`${options.for} needs a new cluster or leaves one broken, so it cannot attach to this one`);
+  const kept = { cluster, nodeNames, scenario: canAttach ? (chosen.for ?? 'leader-kill') : null };
   let access: Access;
   try {
     refuseUnknownSettings(settings, cluster);
@@ -174,7 +176,7 @@ async function chooseStack({
   json: _json,
   for: scenario,
   ...asked
-}: UpCommandOptions): Promise<Pick<Scenario, 'stack' | 'userOptions'>> {
+}: UpCommandOptions): Promise<Pick<Scenario, 'stack' | 'userOptions'> & Partial<Pick<Scenario, 'expect'>>> {
   const { patroniSource } = asked;
   const pinned = patroniSource === undefined ? {} : { patroniSource: await pinPatroniSource(patroniSource) };
   const choices = await resolveChoices(asked, { log: notify });

@@ -33,7 +33,7 @@ export function describeRunningStack(access: Access, state: string): string {
       scenario === undefined
         ? []
         : [
-            `patroni-chaos run ${formatScenario(scenario)} --attach ${name}`,
+            ...(scenario === null ? [] : [`patroni-chaos run ${formatScenario(scenario)} --attach ${name}`]),
             `PATRONI_CHAOS_ATTACH=${name} npx vitest run`,
           ],
     // A node that has only just started cannot list them yet.

@@ -14,8 +14,8 @@ export interface KeptCluster {
   startedAt: string;
   /** The command that started it, without its secrets. */
   command: string;
-  /** A scenario that can attach to it. Absent unless `up` started it. */
-  scenario?: string;
+  /** A scenario that can attach to it; null: none is known. Absent unless `up` started it. */
+  scenario?: string | null;
 }
 
 type Stored = Omit<KeptCluster, 'cluster'> & { cluster: Omit<Cluster, 'nodes'> & Pick<KeptStack, 'nodes'> };
