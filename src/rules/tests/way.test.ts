@@ -715,7 +715,7 @@ describe('the walk of a write', () => {
     const layout = { nodes: {}, poolerHosts: ['patroni2'] };
     const warnings = await wayWarnings({ stack: { ...stack, programs: undefined, layout } });
     expect(warnings).toMatchObject([
-      { about: 'pooler-fixed-node', text: expect.stringContaining('patroni2') as string },
+      { about: 'pooler-fixed-node', text: expect.stringContaining('stays with db2') as string },
     ]);
   });
 
