@@ -37,6 +37,8 @@ export interface Measure {
   isHealed?: true;
   /** Of an `outage` that is a harm: whether its run explains it by the timers that ran. */
   isOfTimers?: boolean;
+  /** Of an `outage`: a crash recovery took much of it. */
+  isOfRecovery?: true;
   /** Of `misroutes` that came only before a proxy's first checks, and for no longer than an outage may last. */
   isAtProxyStart?: true;
   /** Of a `loss`, as a clause: the direct writes that are missing. `value` does not count them. */

@@ -79,6 +79,8 @@ export interface Symptom {
   lastsUntilHeal?: boolean;
   /** Only an outage that the run explains by the timers that ran in it. */
   isOfTimers?: true;
+  /** Only an outage in which the run has measured a long crash recovery. */
+  isOfRecovery?: true;
   /** Of a `failed-check`: the check that fails. */
   check?: CheckName;
   /** Whether such a drill shows it, where the settings tell. Absent: it may. */

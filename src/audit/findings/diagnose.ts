@@ -58,7 +58,8 @@ function causesOf(harm: Harm, warnings: readonly Warning[]): Warning[] {
 }
 
 function toSeen(harm: Harm): SeenHarm {
-  return { ...harm, lastsUntilHeal: harm.lastsUntilHeal ?? false, misses: harm.misses ?? 'nothing', evidence: [harm] };
+  const { lastsUntilHeal = false, isOfRecovery = false, misses = 'nothing' } = harm;
+  return { ...harm, lastsUntilHeal, isOfRecovery, misses, evidence: [harm] };
 }
 
 /** What a second run says of a fix. `spreadMs`: by how much two equal runs can differ. */

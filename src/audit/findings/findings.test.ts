@@ -13,7 +13,7 @@ import { planChange } from '../runbook/change.js';
 import { proofOf } from '../runbook/proof.js';
 import { CASES } from '../../rules/testing/cases.js';
 import { endingsOf, type Shown } from '../testing/runs.js';
-import { all, OBJECTIVES, writeCluster, type Change } from '../../rules/testing/sample.js';
+import { all, drop, OBJECTIVES, writeCluster, type Change } from '../../rules/testing/sample.js';
 
 const change = all(
   CASES['hba-lacks-node'].change,
@@ -104,6 +104,18 @@ describe('a cause can produce its harm:', async () => {
     expect((await concluded(await planWith(rewind), 'host-dies', endless)).causes).toEqual([undefined]);
     expect((await concluded(await planWith(rewind, CASES.paused.change), 'host-dies', endless)).causes).toEqual([
       'pause',
+    ]);
+  });
+
+  it.for([
+    [140, undefined],
+    [50_000, 'slow-crash-recovery'],
+  ] as const)('a crash recovery of %i ms in an outage of 60 s blames %s', async ([ms, rule]) => {
+    const work = [{ kind: 'crash-recovery' as const, node: 'patroni1', fromMs: 7000, ms, bytes: 1 }];
+    const data = { databaseBytes: 1, walBytesPerSecond: 1, walToReplayBytes: 1, maxWalSize: '1GB', work };
+    const waiting = await planWith(drop('primary_start_timeout'));
+    expect((await concluded(waiting, 'postgresql-crashes', { downMs: 60_000, other: { data } })).causes).toEqual([
+      rule,
     ]);
   });
 

@@ -12,6 +12,7 @@ import { describeErased } from '../../verdict/measure/writes/erased-writes.js';
 import { quoteLastErrors, staysDown } from '../../verdict/measure/routes/services.js';
 import { findDefinition, hasTag } from '../../verdict/checks/index.js';
 import { findEndlessWait, findLoadWorstCase } from '../../verdict/explain/load-outages.js';
+import { isDueToRecovery } from '../../verdict/measure/rejoin/recovery-work.js';
 import { listRecords } from '../../verdict/explain/outage-end.js';
 
 /** The numbers of a run in words, for each kind of harm. Whether one is a harm, only the run's checks say. */
@@ -90,6 +91,7 @@ export function outage(result: RunResult, isHarm: boolean): Reading {
     ...(isHealed && { lastsUntilHeal, isHealed }),
     ...(count > outages && { further: { count: count - outages, totalMs: totalMs - ms } }),
     ...(unended && { unended }),
+    ...(isDueToRecovery(result.data?.work ?? [], ms) && { isOfRecovery: true }),
     ...(shown && { isOfTimers: shown.isOfTimers ?? false }),
   };
   if (ms === 0) return { ...reading, short: 'none', text: 'writes went on' };

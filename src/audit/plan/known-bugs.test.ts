@@ -32,8 +32,10 @@ it.each([
   const run = { knownBugs: [{ id, text: 'HAProxy.', remedy: '', isShown: true, mayExplain: [] }] };
   expect(input.stack.versions?.['haproxy'] ?? input.stack.suite).toBe(suite);
   expect(warnings).toHaveLength(Number(isBlamed));
-  expect(isBugOfTwin(id, run, configuration)).toBe(!isBlamed);
-  expect(limitsOfReleases(configuration, [run]).join().includes("The twin's HAProxy")).toBe(!isBlamed);
+  // A hang also counts for a named release that only may have the bug.
+  const isOfTwin = haproxy === undefined || caveats === 0;
+  expect(isBugOfTwin(id, run, configuration)).toBe(isOfTwin);
+  expect(limitsOfReleases(configuration, [run]).join().includes("The twin's HAProxy")).toBe(isOfTwin);
   expect(shutdownSessionsCaveats(configuration)).toHaveLength(caveats);
 });
 

@@ -18,7 +18,7 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
     isGuess: worstMs <= (objectives.rtoMs ?? Infinity),
     canMissRto: true,
     // A twin has little WAL to replay.
-    symptoms: [{ harm: 'outage', when: ['postgres-dies'], isExpected: false }],
+    symptoms: [{ harm: 'outage', when: ['postgres-dies'], isExpected: false, isOfRecovery: true }],
     fix: { edits, preconditions, isTrade: true, cost: costs.join(' ') },
   };
 });

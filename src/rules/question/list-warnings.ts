@@ -17,7 +17,7 @@ export function listFileWarnings(question: Question): FileWarning[] {
     const rulesOut = restsOn ? undefined : findRuledOut(warning, question);
     const symptoms = (warning.symptoms ?? [])
       .filter((symptom) => showsIn(failure, symptom))
-      .map(({ harm, check, bug, lastsUntilHeal, isOfTimers }) => ({ harm, check, bug, lastsUntilHeal, isOfTimers }));
+      .map(({ when: _when, unless: _unless, isExpected: _isExpected, ...seen }) => seen);
     if (!rulesOut && symptoms.length === 0) return [];
     const withoutRuling = { ...warning, rulesOut: undefined };
     const isForecast = !restsOn && asked.includes('rto') && wouldFail(withoutRuling, 'rto', standard, [failure]);

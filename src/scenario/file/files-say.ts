@@ -11,6 +11,7 @@ const symptomSchema = z.strictObject({
   bug: z.string().optional(),
   lastsUntilHeal: z.boolean().optional(),
   isOfTimers: z.literal(true).optional(),
+  isOfRecovery: z.literal(true).optional(),
   // Only stored scenarios have it.
   upToMs: z.number().optional(),
 });

@@ -1,8 +1,10 @@
+import { durationOf } from '../../core/interval.js';
 import type { FileWarning } from '../../scenario/file/files-say.js';
 import type { HarmKind } from '../hazards/harms.js';
 import type { Analysis } from '../measure/analysis.js';
 import { findEndlessOutage, spansHeal } from '../measure/outage/endless.js';
 import { lacksRewindAtWorst } from '../measure/outage/standby-rewind.js';
+import { isDueToRecovery, recoveryWorkOf } from '../measure/rejoin/recovery-work.js';
 
 /** What a run saw of one harm. A field that is absent is not known, and rules out no mistake. */
 export interface SeenHarm {
@@ -14,6 +16,8 @@ export interface SeenHarm {
   lastsUntilHeal?: boolean | undefined;
   /** Whether the timers that ran explain it. */
   isOfTimers?: boolean | undefined;
+  /** Whether a crash recovery that the run has measured explains it. */
+  isOfRecovery?: boolean | undefined;
   /** The objective that it misses. */
   misses?: string | undefined;
   /** What the programs said of it. A mistake has to fit one of these. */
@@ -48,14 +52,15 @@ export function listSuspects<T extends Suspect>(harm: SeenHarm, warnings: readon
 }
 
 export function isSymptom(harm: SeenHarm, symptom: Suspect['symptoms'][number]): boolean {
-  const agreesOn = (fact: 'lastsUntilHeal' | 'isOfTimers'): boolean =>
+  const agreesOn = (fact: 'lastsUntilHeal' | 'isOfTimers' | 'isOfRecovery'): boolean =>
     symptom[fact] === undefined || harm[fact] === undefined || symptom[fact] === harm[fact];
   if (symptom.harm === 'failed-check') return harm.check !== undefined && symptom.check === harm.check;
   return (
     symptom.harm === harm.kind &&
     (symptom.bug === undefined || symptom.bug === harm.bug) &&
     agreesOn('lastsUntilHeal') &&
-    agreesOn('isOfTimers')
+    agreesOn('isOfTimers') &&
+    agreesOn('isOfRecovery')
   );
 }
 
@@ -81,7 +86,9 @@ export function findSuspect(check: string, kind: HarmKind, analysis: Analysis): 
   if (warnings.length === 0) return undefined;
   if (kind === 'outage' && lacksRewindAtWorst(analysis)) return warnings.find(({ rule }) => rule === 'no-rewind');
   const lastsUntilHeal = kind === 'outage' ? hasLasted(analysis) : undefined;
-  const harm: SeenHarm = { kind, check, lastsUntilHeal };
+  const { facts, outage } = analysis;
+  const isOfRecovery = isDueToRecovery(recoveryWorkOf(facts), outage.worst ? durationOf(outage.worst) : 0);
+  const harm: SeenHarm = { kind, check, lastsUntilHeal, isOfRecovery };
   const told = listSuspects({ ...harm, evidence: listEvidence(kind, analysis) }, warnings);
   // A mistake that keeps a node out need not leave a line of its own in the log.
   const silent = kind === 'stuck' ? warnings.filter(({ logged }) => !logged) : [];

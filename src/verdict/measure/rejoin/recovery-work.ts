@@ -15,6 +15,11 @@ export function recoveryWorkOf(facts: Facts): RecoveryWork[] {
   return byNode.flatMap((own) => [...replaysOf(own, facts), ...checkpointsOf(own), ...copiesOf(own)]).sort(byStart);
 }
 
+/** Whether a crash recovery took a quarter of an outage or more, or did not end. */
+export function isDueToRecovery(work: readonly RecoveryWork[], outageMs: number): boolean {
+  return work.some(({ kind, ms }) => kind === 'crash-recovery' && (ms ?? Infinity) >= outageMs / 4);
+}
+
 /** False for a promotion that had next to nothing to replay: if that is slow, the data is not the cause. */
 export function isDueToData({ kind, bytes }: RecoveryWork): boolean {
   return kind !== 'promotion-replay' || (bytes ?? 0) >= MB;
