@@ -44,7 +44,7 @@ export async function checkNodes(
   signal.throwIfAborted();
   const checks = nodes.map(async (node) => {
     const [member, empty] = [members[node], { node, tables: 0, indexes: 0, damaged: [] }];
-    if (!member) onResult({ ...empty, unchecked: 'it is down', isDown: true });
+    if (!member) onResult({ ...empty, unchecked: 'it could not be read at the end', isDown: true });
     else onResult(obstacle === null ? await checkNode(member, empty, signal) : { ...empty, unchecked: obstacle });
   });
   await Promise.all(checks);
