@@ -69,8 +69,11 @@ export function formatConfigurationChange({ name, from, to, at }: ConfigurationC
 
 const MOST_PLACES = 2;
 
-/** " (db1.yml:14 and 2 more)"; empty without a place. */
+/** " (db1.yml:14 and 2 more)", " (haproxy.cfg:16 and 26)"; empty without a place. */
 export function formatPlaces(at: readonly string[]): string {
-  const shown = at.length > MOST_PLACES ? [at[0] ?? '', `${at.length - 1} more`] : at;
+  const [first = '', ...others] = at;
+  const file = first.replace(/\d+$/, '');
+  const shorten = (place: string): string => (place.startsWith(file) ? place.slice(file.length) : place);
+  const shown = [first, ...(at.length > MOST_PLACES ? [`${others.length} more`] : others.map(shorten))];
   return at.length === 0 ? '' : ` (${formatList(shown)})`;
 }
