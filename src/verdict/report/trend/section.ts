@@ -70,7 +70,9 @@ export function drawSeries(
   // A terminal's table has no room for them.
   const changes = rows
     .slice(0, OPEN_ROWS)
-    .filter((point) => (point === worsened ? point.changes.length > 1 : point.changes.length > 0 || point.step))
+    .filter((point) =>
+      point === worsened ? point.changes.length > MOST_IN_HEADING : point.changes.length > 0 || point.step,
+    )
     .map((point) => `${formatStart(point)}: ${describeNews(point).join('. ')}`);
   const measure = newest.isOfCuts ? 'longest harmless cut' : 'write outage';
   return {

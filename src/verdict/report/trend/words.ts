@@ -4,6 +4,7 @@ import { formatLength } from '../lower-bounds.js';
 import type { Point } from './series.js';
 
 const MOST_CHANGES = 6;
+export const MOST_IN_HEADING = 2;
 
 /** "22.4 s", "at least 34.0 s", or a dash if no round counts. */
 export function formatFigure({ figures }: Point, name: 'p50Ms' | 'maxMs'): string {
@@ -42,13 +43,18 @@ export function describeWorsening(point: Point): string {
   const { campaign, isOfCuts, step, busyRounds } = point;
   const what = isOfCuts ? 'the longest harmless cut was' : 'writes were down for';
   const medians = `${formatFigure(point, 'p50Ms')} instead of ${duration(step?.fromMs)} (${formatStep(point)})`;
-  const cause = step?.changes.length
-    ? `Changed: ${formatChanges(step, 1)}.`
-    : `No setting or version changed${busyRounds > 0 ? ', but the machine was busy' : ''}.`;
+  const { changes = [] } = step ?? {};
+  // To name only the first of many would blame it.
+  const named =
+    changes.length > MOST_IN_HEADING ? `${changes.length} settings or versions, listed below` : changes.join(', ');
+  const cause =
+    changes.length > 0
+      ? `Changed: ${named}.`
+      : `No setting or version changed${busyRounds > 0 ? ', but the machine was busy' : ''}.`;
   return `${campaign.scenario} got ${nameWorse(isOfCuts).toLowerCase()} on ${formatStart(point)}: ${what} ${medians}. ${cause}`;
 }
 
-export function formatChanges({ changes }: Pick<Point, 'changes'>, most = MOST_CHANGES): string {
-  const more = changes.length - most;
-  return `${changes.slice(0, most).join(', ')}${more > 0 ? `, and ${more} more` : ''}`;
+export function formatChanges({ changes }: Point): string {
+  const more = changes.length - MOST_CHANGES;
+  return `${changes.slice(0, MOST_CHANGES).join(', ')}${more > 0 ? `, and ${more} more` : ''}`;
 }
