@@ -16,6 +16,7 @@ import {
   formatFigure,
   formatStart,
   labelVerdict,
+  MOST_IN_HEADING,
   nameWorse,
 } from './words.js';
 
