@@ -10,7 +10,7 @@ import { formatJson } from '../json-output.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { describeAccess, findLeader, inspectAccess } from './stack-access.js';
 import { describeRunningStack } from './up-text.js';
-import { alignedLines } from '../../verdict/report/terminal/text.js';
+import { alignedLines, columns, paragraph } from '../../verdict/report/terminal/text.js';
 
 /** `up --list`: the clusters that were left running. */
 export async function listClustersCommand({ json }: { json: boolean }): Promise<CommandResult> {
@@ -58,6 +58,13 @@ export function formatClusters(clusters: readonly ListedCluster[], nowMs: number
     leader === null ? 'none' : showNode(leader, nodeNames),
     command.replace(/^patroni-chaos /, ''),
   ]);
-  const lines = alignedLines([['name', 'up for', 'leader', 'started by'], ...rows]);
+  const table = [['name', 'up for', 'leader', 'started by'], ...rows];
+  const wide = alignedLines(table);
+  // A long command goes below its row.
+  const lines = wide.every((line) => columns(line) <= 80)
+    ? wide
+    : alignedLines(table.map((row) => row.slice(0, -1))).flatMap((line, index) =>
+        index === 0 ? line : [line, ...paragraph(table[index]?.at(-1) ?? '', 80, 2)],
+      );
   return [...lines, '', 'To see how to reach one:', `  patroni-chaos up --show ${last.project}`, ''].join('\n');
 }

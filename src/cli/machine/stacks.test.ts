@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatClusters } from './kept-clusters.js';
 import { clientCommands, describeTaken } from './up-text.js';
 
 it('up names each port that is taken, and which one to use', () => {
@@ -48,3 +49,14 @@ describe('up says how to connect', () => {
     ]);
   });
 });
+
+it.each(['up', `up --config ${'folder/'.repeat(8)} --set ttl=30`])(
+  "lists the cluster of %s with the user's leader",
+  (words) => {
+    const cluster = { project: 'patroni-chaos-4b9a9e73', leader: 'patroni2', nodeNames: { patroni2: 'pg1' } };
+    const started = { startedAt: new Date(0).toISOString(), command: `patroni-chaos ${words}` };
+    const text = formatClusters([{ ...cluster, ...started }], 30_000);
+    expect(text.replaceAll(/\s+/g, ' ')).toContain(`patroni-chaos-4b9a9e73 30 s pg1 ${words}`);
+    expect(text).not.toMatch(/.{81}/);
+  },
+);

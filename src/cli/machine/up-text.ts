@@ -73,7 +73,7 @@ export async function describeKeptStack(kept: Cluster, nodeNames: NodeNames): Pr
     'Remove it, with its data': [`patroni-chaos down ${cluster.composeProject}`],
   };
   const title = `The test cluster is still running. ${describeLeader(access)}`;
-  return ['', title, ...describeOurNames(access), ...formatSections(commands), ''].join('\n');
+  return ['', ...wrap(title, WIDTH), ...describeOurNames(access), ...formatSections(commands), ''].join('\n');
 }
 
 function describeLeader({ leader, nodeNames }: Access): string {
