@@ -10,16 +10,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # 20 is no longer maintained, but the package still accepts it.
-        node: [20, 22, 24, 26]
-        system: [ubuntu-24.04]
-        include:
-          - { node: 24, system: macos-15 }
+        system: [ubuntu-24.04, macos-15]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm run test:unit
@@ -34,7 +30,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: .ci/run
       - run: .ci/report reports/ci/catalogue

@@ -16,7 +16,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - name: Check the tag, and take its notes from the changelog
         run: |
           version=$(node -p 'require("./package.json").version')

@@ -61,7 +61,7 @@ test('stuck', async ({ cluster }) => {
 
 beforeAll(async () => {
   writeFileSync(join(project, 'stuck.test.ts'), STUCK);
-  await installPacked(project, 'vitest@4.1', 'typescript@5.9', 'pg@8', '@types/pg@8', '@types/node@20');
+  await installPacked(project, 'vitest@5', 'typescript@7', 'pg@8', '@types/pg@8', '@types/node@26');
   for (const { name, text } of [...readmeExamples(), readSampleApplication()]) writeFileSync(join(project, name), text);
   writeFileSync(join(project, 'endings.test.ts'), ENDINGS);
   writeFileSync(join(project, 'shop.sql'), "CREATE TABLE stock AS SELECT 'book' AS item;");

@@ -86,7 +86,7 @@ describe('npm pack', () => {
 
   it('has types that need no other package than vitest, and a vitest entry that works with it', async () => {
     const { vitest } = manifest.devDependencies;
-    const install = await inFolder('npm', 'install', '--no-audit', '--no-fund', `vitest@${vitest}`, 'typescript@5.9');
+    const install = await inFolder('npm', 'install', '--no-audit', '--no-fund', `vitest@${vitest}`, 'typescript@7');
     expect(install.exitCode, install.stderr).toBe(0);
     writeFileSync(
       join(empty, 'use.test.ts'),

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { execa } from 'execa';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, it } from 'vitest';
 import { readDynamicConfig, type DynamicConfig } from '../../src/cluster/components/patroni/dynamic-config.js';
 import { bootstrapConfig, withEnvironment } from '../../src/cluster/components/patroni/node-config.js';
@@ -24,7 +24,7 @@ interface Answer {
   tags: Mapping;
 }
 
-const files = fc.sample(patroniFile, { seed: 20_151_001, numRuns: 400 });
+const files = await fc.sample(patroniFile, { seed: 20_151_001, numRuns: 400 });
 let cases: ((typeof files)[number] & { patroni: Answer })[] = [];
 
 beforeAll(async () => {

@@ -29,7 +29,7 @@ function preloadAudit(): void {
   if (!isBuilt || process.argv[2] !== 'audit' || !process.argv.includes('--static')) return;
   // It ends before optimized code would pay for its compilation.
   setFlagsFromString('--no-opt');
-  if (process.features.require_module) createRequire(import.meta.url)('./audit/audit.js');
+  createRequire(import.meta.url)('./audit/audit.js');
 }
 
 async function main(): Promise<ExitCode> {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DRILLS } from '../audit/drills/registry.js';
 import { chooseDrills } from '../audit/plan/plan.js';
@@ -10,14 +10,14 @@ import { foreignKindOf } from '../cluster/source/foreign-files.js';
 import { fitMessage } from './messages.js';
 
 describe('a long message', () => {
-  it('fits the width, and keeps every word', () => {
+  it('fits the width, and keeps every word', async () => {
     const texts = fc.array(fc.stringMatching(/^[a-z0-9]{1,20}$/), { minLength: 1, size: 'medium' });
     const property = fc.property(texts, fc.constantFrom('', '  '), (words, indent) => {
       const fitted = fitMessage(words.join(' '), indent, 80);
       expect(fitted).not.toMatch(/.{81}/);
       expect(fitted.trim().split(/\s+/)).toEqual(words);
     });
-    fc.assert(property, { seed: 1, numRuns: 50 });
+    await fc.assert(property, { seed: 1, numRuns: 50 });
   });
 
   it.each([

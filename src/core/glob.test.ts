@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { matchesName, matchesWord } from './glob.js';
 
@@ -19,11 +19,11 @@ it.each([
   expect(matchesName(name, glob)).toBe(matches);
 });
 
-it("matches a word as bash's case does", () => {
+it("matches a word as bash's case does", async () => {
   const text = (...parts: string[]) => fc.array(fc.constantFrom(...parts), { maxLength: 4 }).map((all) => all.join(''));
   const plain = ['a', 'b', '/', '.', ' ', '"', '(', ')', '|', '+', '{', '}', '$', '^', '!', '\n'];
   const globs = text(...plain, '*', '*', '*', '*', '?', '[a-c]', '[!a]');
-  const pairs = fc.sample(fc.tuple(text(...plain), globs), { seed: 1, numRuns: 3000 });
+  const pairs = await fc.sample(fc.tuple(text(...plain), globs), { seed: 1, numRuns: 3000 });
   const script = 'while [ $# -gt 0 ]; do case "$1" in $2) echo true;; *) echo false;; esac; shift 2; done';
   const said = execFileSync('bash', ['-c', script, 'bash', ...pairs.flat()], { encoding: 'utf8' }).split('\n');
   expect(pairs.filter(([word, glob], index) => String(matchesWord(word, glob)) !== said[index])).toEqual([]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { NumberRanges } from './number-ranges.js';
 
@@ -17,8 +17,8 @@ describe('ranges of numbers', () => {
     ]);
   });
 
-  it('are a set: the same size, the same members, and the same difference', () => {
-    fc.assert(
+  it('are a set: the same size, the same members, and the same difference', async () => {
+    await fc.assert(
       fc.property(numbers, numbers, (a, b) => {
         const all = rangesOf(a);
         for (let value = 0; value <= 61; value += 1) expect(all.has(value)).toBe(a.includes(value));

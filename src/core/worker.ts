@@ -2,7 +2,7 @@ import { Worker, type WorkerOptions } from 'node:worker_threads';
 
 /**
  * Starts a thread from a module beside the caller; `name` has no extension. When run from source (tsx, vitest), the
- * thread registers the TypeScript loader itself: Node 20 does not pass on the parent's loader.
+ * thread registers the TypeScript loader itself, since vitest has none to pass on.
  */
 export function startWorker(name: string, callerUrl: string, options: WorkerOptions): Worker {
   if (!callerUrl.endsWith('.ts')) return new Worker(new URL(`${name}.js`, callerUrl), options);

@@ -1,14 +1,14 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Generates patroni.yml files as text, so that the spelling of each value is part of the test. */
 
-const words = (text: string): Arbitrary<string> => fc.constantFrom(...text.split(' '));
-const quoted = (values: Arbitrary<string>): Arbitrary<string> =>
+const words = (text: string): fc.Arbitrary<string> => fc.constantFrom(...text.split(' '));
+const quoted = (values: fc.Arbitrary<string>): fc.Arbitrary<string> =>
   fc.oneof(
     values,
     values.map((text) => `'${text}'`),
   );
-const upTo = (max: number): Arbitrary<string> => fc.nat(max).map(String);
+const upTo = (max: number): fc.Arbitrary<string> => fc.nat(max).map(String);
 
 const toggle = quoted(words('true false True FALSE on off On yes no NO y n tRue 1 0 2 null ~'));
 const time = fc.oneof(quoted(upTo(90)), quoted(words('030 09 4_0 +25')), words('0x20 1:05 22.7 0b11'));
@@ -17,17 +17,17 @@ const integer = quoted(
 );
 
 /** Lines of a mapping. A key may stand twice. */
-function mapping(indent: number, values: Record<string, Arbitrary<string>>): Arbitrary<string> {
+function mapping(indent: number, values: Record<string, fc.Arbitrary<string>>): fc.Arbitrary<string> {
   const lines = Object.entries(values).map(([key, value]) =>
     value.map((text) => `\n${' '.repeat(indent)}${key}: ${text}`),
   );
   return fc.array(fc.oneof(...lines), { minLength: 1, maxLength: 8 }).map((chosen) => chosen.join(''));
 }
 
-const all = (names: string, value: Arbitrary<string>): Record<string, Arbitrary<string>> =>
+const all = (names: string, value: fc.Arbitrary<string>): Record<string, fc.Arbitrary<string>> =>
   Object.fromEntries(names.split(/\s+/).map((name) => [name, value]));
 
-const postgresql = (indent: number): Arbitrary<string> =>
+const postgresql = (indent: number): fc.Arbitrary<string> =>
   mapping(indent, {
     ...all('use_pg_rewind use_slots', toggle),
     parameters: mapping(indent + 2, {

@@ -3,7 +3,6 @@ import { modelOf } from '../../cluster/components/router-models.js';
 import { changing } from '../../cluster/source/edit.js';
 import { listTexts, type Fix } from '../../deployment/fix.js';
 import { formatList } from '../../core/words.js';
-import { grouped } from '../../core/grouped.js';
 import { bySeverity, type Warning } from '../../rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { drillNamed } from '../drills/registry.js';
@@ -179,7 +178,7 @@ function unavoidable(drills: readonly DrillOutcome[]): Finding[] {
 
 /** One finding for each kind of harm, setting and advice. */
 function withoutCause(harms: readonly Observation[], endings: Endings): Finding[] {
-  const alike = grouped(harms, (harm) => {
+  const alike = Map.groupBy(harms, (harm) => {
     const { kind, check, sign, logLine, setting } = harm;
     return [kind, check, sign === 'program-refuses' ? logLine : setting, advise(harm, endings)].join();
   });
@@ -215,7 +214,7 @@ function ignoredLines({ drills, standard }: Plan, endings: Endings): Finding[] {
       return observations ? [observations] : [];
     });
   });
-  return [...grouped(all, ({ logLine }) => logLine).values()].flatMap(([harm, ...others]) =>
+  return [...Map.groupBy(all, ({ logLine }) => logLine).values()].flatMap(([harm, ...others]) =>
     harm ? { harm, others, advice: CORRECT_LINE, isUnreachable: false } : [],
   );
 }

@@ -1,5 +1,4 @@
 import { wayOf } from '../../cluster/topology/programs/way.js';
-import { grouped } from '../../core/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../deployment/describe.js';
 import { describeAddedFilter, findFilteredPort } from '../../deployment/input/added-filter.js';
@@ -59,13 +58,13 @@ export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings
     ...new Map(conditions.map(({ name, text }) => [name, text])).values(),
     ...groupedChanges(changes).map(
       ({ why, lines }) =>
-        `${[...grouped(lines, ({ was }) => was).values()].map(describeSubjects).join(', ')}: ${why}${describeOption(lines)}`,
+        `${[...Map.groupBy(lines, ({ was }) => was).values()].map(describeSubjects).join(', ')}: ${why}${describeOption(lines)}`,
     ),
   ];
 }
 
 function limitsOfEntrance(standard: Standard): string[] {
-  const absent = [...grouped(absentDrills(standard), ({ reason }) => reason)].map(
+  const absent = [...Map.groupBy(absentDrills(standard), ({ reason }) => reason)].map(
     ([reason, same]) => `Left out: ${same.map(({ name }) => name).join(', ')}. ${reason}`,
   );
   return standard.configuration.entrance?.address === 'leader' ? [...absent, RESTARTED] : absent;
@@ -75,7 +74,7 @@ function limitsOfEntrance(standard: Standard): string[] {
 function limitsOfWal({ wal, imported }: Plan['input']): string[] {
   if (!wal && imported?.source.hosts)
     return ['No REST API has answered, so streams, slots and the WAL archive were not checked.'];
-  return [...grouped(wal?.unread ?? [], ({ reason }) => reason)].map(([reason, same]) => {
+  return [...Map.groupBy(wal?.unread ?? [], ({ reason }) => reason)].map(([reason, same]) => {
     const members = formatList(same.map(({ member }) => member ?? 'the cluster'));
     const isOfCommits = same.map(({ part }) => part === 'commits');
     if (!isOfCommits.includes(false))

@@ -1,5 +1,4 @@
 import { formatBound } from '../../core/units.js';
-import { grouped } from '../../core/grouped.js';
 import { coded, strong, type Block } from '../../verdict/report/document/model.js';
 import { formatCount, roughly } from '../../verdict/report/format.js';
 import { listOpenDrills, objectivesOf, undecidedBy } from '../findings/objectives.js';
@@ -74,7 +73,7 @@ export function shownPlanOf(plan: DrillPlan, given = plan.found.target.consent):
       notes,
       movesVirtualIp,
     })),
-    state: [...grouped(plan.stakes, ({ text }) => text)].map(([text, same]) => ({
+    state: [...Map.groupBy(plan.stakes, ({ text }) => text)].map(([text, same]) => ({
       text,
       consent: same[0]?.consent,
       lacksConsent: same.some((stake) => isLacking(stake, given)),
@@ -180,7 +179,7 @@ export function planBlocks(plan: ShownPlan): Block[] {
   const { way, drills, state, leftOut, objectives } = plan;
   const cells = drills.flatMap(buildRows);
   const noted = drills.flatMap(({ name, notes }) => notes.map((note) => ({ name, note })));
-  const notes = [...grouped(noted, ({ note }) => note)].map(([note, same]) => {
+  const notes = [...Map.groupBy(noted, ({ note }) => note)].map(([note, same]) => {
     const names = same.length > drills.length / 2 ? 'most drills' : same.map(({ name }) => name).join(', ');
     return sentence(`in ${names}, ${note}`);
   });

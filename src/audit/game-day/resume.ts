@@ -6,7 +6,6 @@ import { dropDigest } from '../../cluster/state/configuration.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { differencesOf } from '../../cluster/state/registry.js';
 import type { Difference } from '../../history/cluster-state.js';
-import { grouped } from '../../core/grouped.js';
 import { writeWhole } from '../../core/output.js';
 import type { DrillRecord } from '../result.js';
 
@@ -58,7 +57,7 @@ export function mergePlans(earlier: Stakes = [], latest: Stakes = []): Stakes {
     ...earlier.map((one) => ({ ...one, lacksConsent: one.lacksConsent && !isAccepted(one.consent) })),
     ...latest,
   ];
-  return [...grouped(all, ({ text, lacksConsent }) => `${lacksConsent} ${text}`).values()].map((same) =>
+  return [...Map.groupBy(all, ({ text, lacksConsent }) => `${lacksConsent} ${text}`).values()].map((same) =>
     same.reduce((a, b) => ({ ...a, drills: [...new Set([...a.drills, ...b.drills])] })),
   );
 }

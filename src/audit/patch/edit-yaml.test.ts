@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
@@ -22,7 +22,7 @@ describe('a value in a YAML file', () => {
     expect(edit(text, 'a.b', true)).toBeUndefined();
   });
 
-  it('is set in any file of block style, and no other line changes', () => {
+  it('is set in any file of block style, and no other line changes', async () => {
     const key = fc.constantFrom('k1', 'k2', 'k3');
     const map = <T>(value: fc.Arbitrary<T>) => fc.dictionary(key, value, { minKeys: 1, noNullPrototype: true });
     const file = map(map(fc.oneof(fc.integer(), fc.boolean(), fc.constant('text'))));
@@ -31,8 +31,8 @@ describe('a value in a YAML file', () => {
       const after = edit(before, `${outer}.${inner}`, 'new') ?? '';
       expect(valueAt(read(after).values, [outer, inner])).toBe('new');
       const added = after.split('\n').length - before.split('\n').length;
-      expect(added).toBe(values[outer] === undefined ? 3 : values[outer][inner] === undefined ? 1 : 0);
+      expect(added).toBe(!(outer in values) ? 3 : inner in values[outer] ? 0 : 1);
     });
-    fc.assert(property, { seed: 56, numRuns: 100 });
+    await fc.assert(property, { seed: 56, numRuns: 100 });
   });
 });

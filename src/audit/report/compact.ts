@@ -1,4 +1,3 @@
-import { grouped } from '../../core/grouped.js';
 import { coded, plainText, strong, type Block } from '../../verdict/report/document/model.js';
 import { toLines, type Screen } from '../../verdict/report/document/terminal.js';
 import { formatCount } from '../../verdict/report/format.js';
@@ -68,7 +67,7 @@ function describeOmitted(items: readonly Item[]): string {
 }
 
 function groupsOf(items: readonly Item[], screen: Screen): string[][] {
-  return [...grouped(items, ({ group }) => group)].map(([group, same]) => [
+  return [...Map.groupBy(items, ({ group }) => group)].map(([group, same]) => [
     ...toLines(strong(group), screen),
     ...same.flatMap((item) => linesOf(item, screen)),
   ]);
@@ -108,7 +107,7 @@ function itemsOf(result: AuditResult): Item[] {
   return [
     ...findings.filter(({ standsApart }) => !standsApart).map(ofFinding),
     ...warnings.filter((one) => one.accepted === undefined).map(ofWarning),
-    ...[...grouped(openDrills(result), describeDrill)].map(([why, same]) =>
+    ...[...Map.groupBy(openDrills(result), describeDrill)].map(([why, same]) =>
       line('Without a result', `${same.map(({ name }) => name).join(', ')}: ${why}`),
     ),
     ...findings
@@ -167,7 +166,7 @@ function describeAfter(objectives: readonly ObjectiveOutcome[]): string {
   const later = objectives.flatMap(({ after, ...now }) => (after ? { ...now, state: after.state } : []));
   if (later.length === 0) return '';
   if (later.every(({ state }) => state === 'met')) return 'After the runbook, the twin met all objectives.';
-  const parts = [...grouped(later, ({ state }) => OBJECTIVE_STATES[state].label)].map(
+  const parts = [...Map.groupBy(later, ({ state }) => OBJECTIVE_STATES[state].label)].map(
     ([label, same]) => `${listObjectives(same)} ${same.length > 1 ? 'are' : 'is'} ${label}`,
   );
   return `After the runbook, ${parts.join('; ')}.`;

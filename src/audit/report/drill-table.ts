@@ -1,6 +1,5 @@
 import { formatDuration } from '../../core/units.js';
 import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
-import { grouped } from '../../core/grouped.js';
 import { coded, small, type Block, type Section, type Span } from '../../verdict/report/document/model.js';
 import { formatOutage } from '../../verdict/report/format.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
@@ -42,7 +41,7 @@ export function leftOutSection(result: AuditResult): Section {
 
 /** One line for each reason, with the names that share it. */
 export function byReason(all: readonly { name: string; reason: string }[]): Span[] {
-  return [...grouped(all, ({ reason }) => reason)].map(([reason, same]) =>
+  return [...Map.groupBy(all, ({ reason }) => reason)].map(([reason, same]) =>
     coded(`${same.map(({ name }) => name).join(', ')}: ${reason}`),
   );
 }

@@ -1,5 +1,4 @@
 import { KIND_NAMES, type FileKind, type FileList, type TakenFile } from '../../deployment/sources/folder/file-list.js';
-import { grouped } from '../../core/grouped.js';
 import type { Block, Row, Text } from '../../verdict/report/document/model.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { formatList } from '../../deployment/describe.js';
@@ -37,12 +36,12 @@ export function filesSection({ files }: AuditResult): Block {
   if (!files) return false;
   const { taken, left, others, otherDcs } = files;
   const missing = programsNotGiven(files);
-  const rows = [...grouped(taken, ({ kind }) => kind)].map(([kind, same]): Row => [
+  const rows = [...Map.groupBy(taken, ({ kind }) => kind)].map(([kind, same]): Row => [
     nameOfKind(kind),
     { text: listPaths(same) },
   ]);
   const list = [
-    ...[...grouped(left, ({ why }) => why)].map(([why, same]) => ({ text: [listPaths(same), `: ${why}`] })),
+    ...[...Map.groupBy(left, ({ why }) => why)].map(([why, same]) => ({ text: [listPaths(same), `: ${why}`] })),
     ...(others > 0 ? [`${formatCount(others, 'file')} of no known kind`] : []),
     ...(otherDcs ? [`The DCS (${otherDcs}): only etcd's files are read`] : []),
     ...(missing ? [`${missing}: no file was given`] : []),

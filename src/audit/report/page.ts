@@ -13,7 +13,6 @@ import {
 import { formatCount } from '../../verdict/report/format.js';
 import { markup, NOTHING } from '../../verdict/report/html/escape.js';
 import { SEVERITY_TITLES } from '../../rules/rule.js';
-import { grouped } from '../../core/grouped.js';
 import { describeSubjects } from '../../rules/weigh/assumptions.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
@@ -193,11 +192,11 @@ function acceptedSection({ warnings }: AuditResult): Section {
 }
 
 function listUntested({ untestedParts = [] }: AuditResult): Section {
-  const list = [...grouped(untestedParts, ({ name }) => name).values()].map((same): Block => {
+  const list = [...Map.groupBy(untestedParts, ({ name }) => name).values()].map((same): Block => {
     const [first] = same;
     if (!first) return false;
     const { accepted } = first;
-    const found = [...grouped(same, ({ why }) => why)].map(([why, lines]) => `${describeSubjects(lines)}: ${why}.`);
+    const found = [...Map.groupBy(same, ({ why }) => why)].map(([why, lines]) => `${describeSubjects(lines)}: ${why}.`);
     const next = describeNext(first, first);
     return [
       coded(found.join(' ')),

@@ -2,7 +2,6 @@ import { coded, type Block } from '../../verdict/report/document/model.js';
 import type { AuditResult, DrillRecord } from '../result.js';
 import { formatDay, linkToRun, sentence } from './words.js';
 import { formatCount } from '../../verdict/report/format.js';
-import { grouped } from '../../core/grouped.js';
 
 /** What makes the page of drills on a real cluster a record. An audit has none of it. */
 export function recordSections(result: AuditResult): Block {
@@ -39,7 +38,7 @@ export function stakeBlocks(
   const all = [...new Set([...planned, ...refused].map(({ name }) => name))];
   const line = ({ text, consent, lacksConsent }: (typeof stakes)[number]): string =>
     consent === undefined ? text : `${text} ${lacksConsent ? 'Needs consent' : 'Accepted'}: ${consent}`;
-  return [...grouped(stakes, ({ drills }) => describeDrills(drills, all))].map(([drills, same]) => [
+  return [...Map.groupBy(stakes, ({ drills }) => describeDrills(drills, all))].map(([drills, same]) => [
     `In ${drills}:`,
     { list: same.map(line) },
   ]);

@@ -1,5 +1,4 @@
 import { formatDuration } from '../../core/units.js';
-import { grouped } from '../../core/grouped.js';
 import { blocksToMarkdown } from '../../verdict/report/document/markdown.js';
 import { coded, strong, type Block, type Row, type Section, type Span } from '../../verdict/report/document/model.js';
 import type { AuditResult, Runbook, RunbookFix, RunbookStep, ObjectiveOutcome } from '../result.js';
@@ -126,7 +125,7 @@ function describeSecondAudit({ warningsAfter }: Runbook): Block {
 function describeFixes(fixes: readonly RunbookFix[], { objectives, runbook }: AuditResult): Block[] {
   const leading = fixes.filter(({ goesWith }) => goesWith === undefined);
   // One upgrade is the fix of several known bugs.
-  return [...grouped(leading, ({ changes }) => changes.join()).values()].flatMap(([fix]): Block[] => {
+  return [...Map.groupBy(leading, ({ changes }) => changes.join()).values()].flatMap(([fix]): Block[] => {
     if (!fix) return [];
     const { rule, title = rule, misses = [], plainSteps = [], leftOut, notInPatch } = fix;
     const all = [fix, ...fixes.filter(({ goesWith }) => goesWith === rule)];

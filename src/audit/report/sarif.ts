@@ -4,7 +4,6 @@ import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Severity } from '../../deployment/fix.js';
 import { packageVersion } from '../../core/paths.js';
-import { grouped } from '../../core/grouped.js';
 import { SEVERITY_TITLES } from '../../rules/rule.js';
 import { remedyRows, rowsOf, sentence } from './words.js';
 import type { AuditResult, Finding, Remark } from '../result.js';
@@ -38,7 +37,7 @@ const LONGEST_DESCRIPTION = 1024;
 export function renderSarif(result: AuditResult): string {
   const findings = result.findings.filter(({ standsApart }) => !standsApart);
   const problems = [...findings.map(ofFinding), ...result.warnings.map(ofRemark)];
-  const rules = [...grouped(problems, ({ rule }) => rule).values()].flatMap(([first]) => first ?? []);
+  const rules = [...Map.groupBy(problems, ({ rule }) => rule).values()].flatMap(([first]) => first ?? []);
   const seen = new Map<string, number>();
   const results = problems.map(({ rule, level, text, at, severity, accepted }) => {
     const { uri, line } = locationOf(at, result);

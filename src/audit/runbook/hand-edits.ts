@@ -1,6 +1,5 @@
 import type { FilePart } from '../../run/rehearsal/script/site.js';
 import type { Side } from '../../scenario/steps/operations.js';
-import { grouped } from '../../core/grouped.js';
 import { formatList } from '../../deployment/describe.js';
 import type { Input } from '../../deployment/input/input.js';
 import { describeLeftovers, type Leftover } from '../patch/file-edits.js';
@@ -48,7 +47,7 @@ export function describeHandEdits(input: Input, left: readonly Leftover[], as: S
   const isForward = as === 'after';
   const texts: string[] = [];
   for (const [name, own] of groupedByTool(left)) {
-    const ways = grouped(own, ({ edit, generator = { name } }) => describeSetting(generator, edit));
+    const ways = Map.groupBy(own, ({ edit, generator = { name } }) => describeSetting(generator, edit));
     const settings = [...ways].map(([how, same]) => {
       const what = formatList([...new Set(same.map(({ edit }) => describeEdit(input, edit)))]);
       if (!isForward) return what;

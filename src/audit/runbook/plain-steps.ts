@@ -1,6 +1,5 @@
 import { changing, type Edit } from '../../cluster/source/edit.js';
 import { patronictlArguments, type Operation } from '../../scenario/steps/operations.js';
-import { grouped } from '../../core/grouped.js';
 import { formatList } from '../../deployment/describe.js';
 import { describeChanges } from '../../deployment/input/places.js';
 import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';
@@ -41,7 +40,7 @@ function describeOperation(operation: Operation, context: Context): PlainStep[] 
   const { site, edits } = context;
   const machines = site.machines.filter(({ node }) => !('nodes' in operation) || operation.nodes.includes(node));
   const onEach = (text: string, write: (machine: Machine) => string): PlainStep[] =>
-    [...grouped(machines, write)].map(([command, same]) => ({
+    [...Map.groupBy(machines, write)].map(([command, same]) => ({
       text: `On ${formatList(same.map(({ host }) => host))}, ${text}`,
       command,
     }));

@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CHECKS } from '../../verdict/checks/index.js';
 import type { Objectives } from '../../rules/rule.js';
@@ -89,52 +89,55 @@ const ENDINGS = ([undefined, ...BREAKS, 'inconclusive'] as const).flatMap((broke
   twin.trials.slice(-1).map(({ scenario }) => runOf(scenario, { ...(brokenOff && { brokenOff }) })),
 );
 
-it.for([...CHECKS.map(({ name }) => name), 'of-a-later-release'])('no PASS stands above a failure of %s', (name) => {
-  const circumstances = fc.record({
-    audit: fc.constantFrom(
-      ...[twin, cluster, unlimited].flatMap(({ trials, judged }) => trials.map((one) => ({ ...one, judged }))),
-    ),
-    before: fc.nat(1),
-    after: fc.nat(1),
-  });
-  for (const { interrupted, drill } of ENDINGS) {
-    const property = fc.property(circumstances, ({ audit: { trial, clean, judged }, before, after }) => {
-      const failure = {
-        name,
-        verdict: 'fail' as const,
-        expected: '',
-        measured: '',
-        evidence: [],
-        reason: 'The words of a run.',
-      };
-      const checks = [...clean.checks.filter((check) => check.name !== name), failure];
-      const failed = { ...clean, verdict: 'fail' as const, interrupted, ...(drill?.brokenOff && { drill }) };
-      const runs = [
-        ...Array<RunResult>(before).fill(clean),
-        { ...failed, checks },
-        ...Array<RunResult>(after).fill(clean),
-      ];
-      const { page } = judged(trial.key, runs);
-      expect(verdictLabel(page).label).not.toBe('PASS');
-      // The manual names the findings that leave the exit code at 0.
-      const mayExitWith0 = /^(leader|timeline|readers-leave|read-outage|write-outage|hung-sessions|never-answered)$/;
-      if (page.verdict === 'pass') expect(name).toMatch(mayExitWith0);
-      expect(page.findings.filter(({ standsApart }) => !standsApart)).not.toEqual([]);
-      const headline = headlineOf(page);
-      expect([headline, ...page.findings.map(({ harm }) => harm.text)].join()).not.toMatch(
-        /objectives met|words of a run/,
-      );
-      expect(
-        headline.split('. ').map((one) => one.split(' ').length <= 25),
-        headline,
-      ).toEqual([true, true]);
+it.for([...CHECKS.map(({ name }) => name), 'of-a-later-release'])(
+  'no PASS stands above a failure of %s',
+  async (name) => {
+    const circumstances = fc.record({
+      audit: fc.constantFrom(
+        ...[twin, cluster, unlimited].flatMap(({ trials, judged }) => trials.map((one) => ({ ...one, judged }))),
+      ),
+      before: fc.nat(1),
+      after: fc.nat(1),
     });
-    fc.assert(property, {
-      seed: Buffer.from(name + String(drill?.brokenOff)).reduce((sum, byte) => sum + byte),
-      numRuns: 2,
-    });
-  }
-});
+    for (const { interrupted, drill } of ENDINGS) {
+      const property = fc.property(circumstances, ({ audit: { trial, clean, judged }, before, after }) => {
+        const failure = {
+          name,
+          verdict: 'fail' as const,
+          expected: '',
+          measured: '',
+          evidence: [],
+          reason: 'The words of a run.',
+        };
+        const checks = [...clean.checks.filter((check) => check.name !== name), failure];
+        const failed = { ...clean, verdict: 'fail' as const, interrupted, ...(drill?.brokenOff && { drill }) };
+        const runs = [
+          ...Array<RunResult>(before).fill(clean),
+          { ...failed, checks },
+          ...Array<RunResult>(after).fill(clean),
+        ];
+        const { page } = judged(trial.key, runs);
+        expect(verdictLabel(page).label).not.toBe('PASS');
+        // The manual names the findings that leave the exit code at 0.
+        const mayExitWith0 = /^(leader|timeline|readers-leave|read-outage|write-outage|hung-sessions|never-answered)$/;
+        if (page.verdict === 'pass') expect(name).toMatch(mayExitWith0);
+        expect(page.findings.filter(({ standsApart }) => !standsApart)).not.toEqual([]);
+        const headline = headlineOf(page);
+        expect([headline, ...page.findings.map(({ harm }) => harm.text)].join()).not.toMatch(
+          /objectives met|words of a run/,
+        );
+        expect(
+          headline.split('. ').map((one) => one.split(' ').length <= 25),
+          headline,
+        ).toEqual([true, true]);
+      });
+      await fc.assert(property, {
+        seed: Buffer.from(name + String(drill?.brokenOff)).reduce((sum, byte) => sum + byte),
+        numRuns: 2,
+      });
+    }
+  },
+);
 
 it('writes that never return fail every drill also without --rto', () => {
   for (const { trial, scenario } of unlimited.trials) {
@@ -164,7 +167,7 @@ describe.for(BREAKS)('a run that ends as %s', (brokenOff) => {
     );
   });
 
-  it('blames a sound cluster for nothing, whenever it ends', () => {
+  it('blames a sound cluster for nothing, whenever it ends', async () => {
     const moments = fc.record({
       one: fc.constantFrom(...cluster.trials),
       brokenOffMs: fc.nat(25).map((s) => s * 1000),
@@ -172,7 +175,7 @@ describe.for(BREAKS)('a run that ends as %s', (brokenOff) => {
     const property = fc.property(moments, ({ one: { trial }, brokenOffMs }) => {
       expect(repeatAfter(trial.key, { brokenOff, brokenOffMs, readsDownMs: 4000 }, cluster)).toMatch(/^PASS/);
     });
-    fc.assert(property, { seed: brokenOff.length, numRuns: 10 });
+    await fc.assert(property, { seed: brokenOff.length, numRuns: 10 });
   });
 });
 
@@ -246,7 +249,7 @@ describe.for(Object.entries({ twin, cluster }))('on a %s', ([, { trials, judged 
     }
   });
 
-  it('a lost or stale write stands in any run of any drill, however busy the machine, and however that run ended', () => {
+  it('a lost or stale write stands in any run of any drill, however busy the machine, and however that run ended', async () => {
     const circumstances = fc.record({
       one: fc.constantFrom(...trials),
       harm: fc.constantFrom(...HARMS.filter(({ isProof }) => isProof)),
@@ -266,10 +269,10 @@ describe.for(Object.entries({ twin, cluster }))('on a %s', ([, { trials, judged 
         expect(drill?.runs?.[before]).toMatchObject({ run: drill?.run, verdict: 'fail' });
       },
     );
-    fc.assert(property, { seed: 85, numRuns: 100 });
+    await fc.assert(property, { seed: 85, numRuns: 100 });
   });
 
-  it('no harm in the only run of a drill leaves its objective met, whatever else happened to that run', () => {
+  it('no harm in the only run of a drill leaves its objective met, whatever else happened to that run', async () => {
     const circumstances = fc.record({
       one: fc.constantFrom(...trials.filter(({ trial }) => !trial.drill.noRemedy)),
       harm: fc.constantFrom(...HARMS),
@@ -281,7 +284,7 @@ describe.for(Object.entries({ twin, cluster }))('on a %s', ([, { trials, judged 
       const result = runOf(scenario, { ...harm.shown, isBusy, ...(end && { brokenOff: end }) });
       expect(judged(trial.key, [result]).states[harm.objective]).not.toBe('met');
     });
-    fc.assert(property, { seed: 86, numRuns: 50 });
+    await fc.assert(property, { seed: 86, numRuns: 50 });
   });
 
   it('a check that is missing or inconclusive leaves the objectives undecided that rest on it', () => {

@@ -26,7 +26,7 @@ import { fileCommandsOf } from '../testing/paste.js';
 import { chooseAllFixes } from '../testing/static-audit.js';
 import { all, drop, replace, SECRET } from '../../rules/testing/sample.js';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 type Sample = Awaited<ReturnType<typeof sampleHosts>>;
 
@@ -129,9 +129,9 @@ describe('a unit', () => {
     expect(plan.drills.map(({ name }) => name)).not.toContain('patroni-killed');
   });
 
-  it('has times that add up', () => {
+  it('has times that add up', async () => {
     const span = fc.tuple(fc.nat(23), fc.nat(59), fc.nat(59), fc.nat(999));
-    fc.assert(
+    await fc.assert(
       fc.property(
         span,
         ([h, min, s, ms]) => parseTimespan(`${h}h ${min}min ${s}s ${ms}ms`) === ((h * 60 + min) * 60 + s) * 1000 + ms,

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { dcsNodesOf } from './dcs-nodes.js';
 
 const portsOf = (...args: Parameters<typeof dcsNodesOf>) => dcsNodesOf(...args).map(({ ports }) => ports.get('client'));
 
-it('gives every member the TLS and the login of the URL', () => {
+it('gives every member the TLS and the login of the URL', async () => {
   const word = fc.string({ minLength: 1 });
   const property = fc.property(word, word, (user, password) => {
     const access = { login: { user, password }, tls: { rejectUnauthorized: true } };
@@ -14,7 +14,7 @@ it('gives every member the TLS and the login of the URL', () => {
       { host: '::1', port: 2, ...access },
     ]);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it("takes Patroni's variables, and no TLS from the options of the REST API", () => {

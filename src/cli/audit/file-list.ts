@@ -1,5 +1,4 @@
 import { KIND_NAMES, type FileList, type TakenFile } from '../../deployment/sources/folder/file-list.js';
-import { grouped } from '../../core/grouped.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { terminalWidth } from '../run/screen.js';
 
@@ -15,14 +14,14 @@ export function printFileList(files: FileList, verbose = false): void {
 export function formatFileList({ taken, left, others }: FileList, width: number, verbose = false): string {
   const shorten = (items: string[], most: number): string[] =>
     verbose || items.length <= most + 1 ? items : [...items.slice(0, most), `and ${items.length - most} more`];
-  const ofKinds = [...grouped(taken, ({ kind }) => kind)].flatMap(([kind, own]) =>
+  const ofKinds = [...Map.groupBy(taken, ({ kind }) => kind)].flatMap(([kind, own]) =>
     fill(
       `  ${(kind === 'stack' ? 'stack file' : KIND_NAMES[kind]).padEnd(NAME_WIDTH)}`,
       shorten(own.map(describeTaken), kind === 'ansible' ? MOST_SHOWN : Infinity),
       width,
     ),
   );
-  const ofReasons = [...grouped(left, ({ why }) => why)].flatMap(([why, own]) => {
+  const ofReasons = [...Map.groupBy(left, ({ why }) => why)].flatMap(([why, own]) => {
     const paths = own.map(({ path }) => path);
     return [...fill('  ', `${why}:`.split(' '), width, ''), ...fill('    ', shorten(paths, MOST_SHOWN), width)];
   });

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseRunning } from '../../deployment/input/parse-facts.js';
 
-it('reads any release, with or without the revision of its package', () => {
+it('reads any release, with or without the revision of its package', async () => {
   const release = fc.tuple(fc.nat(9), fc.nat(30), fc.nat(99)).map((parts) => parts.join('.'));
-  fc.assert(
+  await fc.assert(
     fc.property(release, release, fc.constantFrom('', '-1+deb13u1', '~rc1'), (haproxy, patroni, revision) => {
       const first = parseRunning(`HAProxy=${haproxy}${revision}, postgresql=16.4`);
       expect(parseRunning(`patroni=v${patroni}`, first)).toEqual({ haproxy, patroni, postgresql: '16.4' });

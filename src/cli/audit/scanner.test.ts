@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import Ajv from 'ajv';
+import ajv from 'ajv-draft-04';
+import formats from 'ajv-formats';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { AuditResult, Finding, Observation } from '../../audit/result.js';
 import { unacceptedIn } from '../../audit/input/acceptance.js';
@@ -25,8 +26,9 @@ interface Result {
 }
 
 const load = createRequire(import.meta.url);
-const isSarif = new Ajv({ schemaId: 'auto', validateSchema: false, format: 'full' })
-  .addMetaSchema(load('ajv/lib/refs/json-schema-draft-04.json') as object)
+// One of the schema's patterns is not valid in Unicode mode.
+const isSarif = formats
+  .default(new ajv.default({ strict: false, unicodeRegExp: false }))
   .compile(load('@microsoft/jest-sarif/lib/schemas/sarif-2.1.0-rtm.5.json') as object);
 
 /** The results of a log that the schema accepts. */

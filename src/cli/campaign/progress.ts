@@ -8,7 +8,6 @@ import type { CampaignReporter } from '../../commands/campaign/run-campaign.js';
 import { missingRounds } from '../../commands/campaign/schedule.js';
 import { shellQuoted } from '../../core/shell.js';
 import { formatList } from '../../core/words.js';
-import { grouped } from '../../core/grouped.js';
 import { duration, formatCount, roughly } from '../../verdict/report/format.js';
 import { noPlan } from '../../verdict/report/live.js';
 import { fitMessage } from '../messages.js';
@@ -63,7 +62,7 @@ export async function makeReporter(
       ),
     roundEnds: (cell, round) => log(progress.add(describeRound(cell, round), round)),
     repeatsBegin: (repeats) => {
-      for (const [reason, some] of grouped(repeats, explainRepeat)) {
+      for (const [reason, some] of Map.groupBy(repeats, explainRepeat)) {
         const names = some.map(
           ({ cell, round }) =>
             `${round.round}${cells.length > 1 ? ` (${nameCell({ name: cells[cell]?.name ?? '' })})` : ''}`,

@@ -78,7 +78,7 @@ export async function doctorCommand({ json = false, topology }: DoctorOptions = 
 }
 
 /** Formats a diagnosis as text: set-up, machine, engine, faults, topologies, leftovers. */
-export function formatDiagnosis(found: Diagnosis): string {
+function formatDiagnosis(found: Diagnosis): string {
   return [
     ...section('Set-up', formatResults(found.steps).split('\n')),
     ...section('This machine', [`${found.host.system}, Node ${found.host.node}${found.host.isRoot ? ', root' : ''}`]),

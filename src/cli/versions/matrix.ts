@@ -72,7 +72,7 @@ export async function matrixCommand(named: readonly string[], given: MatrixComma
 }
 
 /** @throws UsageError `SUITE_UNKNOWN` */
-export function parseSuites(list: string): Suite[] {
+function parseSuites(list: string): Suite[] {
   const names = [...new Set(list.split(',').map((name) => name.trim()))];
   return names.map((name) => {
     const suite = SUITES.find((known) => known === name);

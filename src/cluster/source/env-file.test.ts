@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseEnvFile } from './env-file.js';
 
-it('reads any value back with its line, however it is quoted', () => {
+it('reads any value back with its line, however it is quoted', async () => {
   const entry = fc.record({
     name: fc.stringMatching(/^[A-Z][A-Z_]{0,8}$/),
     value: fc.stringMatching(/^[a-z][a-z0-9:,=#]{0,12}$/),
@@ -25,7 +25,7 @@ it('reads any value back with its line, however it is quoted', () => {
       })),
     );
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it('fills in earlier variables, except in single quotes', () => {

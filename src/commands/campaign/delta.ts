@@ -1,4 +1,3 @@
-import { grouped } from '../../core/grouped.js';
 import type { Finding } from '../../scenario/file/configuration-record.js';
 import { formatObjective } from '../../scenario/file/user-options.js';
 import { listConfigurationChanges, type ComparedConfiguration } from '../../verdict/report/changed-configuration.js';
@@ -61,5 +60,5 @@ function formatKey({ rule, of = '' }: Finding): string {
 }
 
 function keepDistinct(findings: readonly Finding[]): Finding[] {
-  return [...grouped(findings, formatKey).values()].flatMap((same) => same.slice(0, 1));
+  return [...Map.groupBy(findings, formatKey).values()].flatMap((same) => same.slice(0, 1));
 }

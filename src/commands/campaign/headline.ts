@@ -1,5 +1,4 @@
 import { firstLine } from '../../core/errors.js';
-import { grouped } from '../../core/grouped.js';
 import { formatBound } from '../../core/units.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import { formatList } from '../../core/words.js';
@@ -153,7 +152,10 @@ function describeEffects(all: readonly Effect[]): Headline {
   if (all.length > MOST_TOLD && all.every(({ isDifferent }) => isDifferent === false))
     return { text: 'No difference between the configurations was found.' };
   const effects = all.toSorted((a, b) => Number(b.isDifferent) - Number(a.isDifferent)).slice(0, MOST_TOLD);
-  const alike = grouped(effects, ({ setting, isDifferent, medians }) => `${setting} ${isDifferent} ${medians.measure}`);
+  const alike = Map.groupBy(
+    effects,
+    ({ setting, isDifferent, medians }) => `${setting} ${isDifferent} ${medians.measure}`,
+  );
   const text = [...alike.values()].map(describeMedians).join(' ');
   return { text: all.every(({ isDifferent }) => isDifferent !== null) && text, told: { outage: true } };
 }

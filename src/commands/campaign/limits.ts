@@ -1,5 +1,4 @@
 import { hasTag } from '../../verdict/checks/index.js';
-import { grouped } from '../../core/grouped.js';
 import type { Limit } from '../../verdict/report/document/model.js';
 import type { Cell, Round, RoundLimit } from './campaign.js';
 import { isUnended, wasJudged } from './round.js';
@@ -23,7 +22,7 @@ export interface CampaignLimit extends Pick<Limit, 'name' | 'verdict' | 'expecte
 export function foldLimits(cells: readonly Cell[]): CampaignLimit[] {
   return cells.flatMap(({ name: cell, rounds }) => {
     const all = rounds.filter(wasJudged).flatMap((round) => (round.limits ?? []).map((limit) => ({ ...limit, round })));
-    return [...grouped(all, ({ name }) => name)].flatMap(([name, results]) => {
+    return [...Map.groupBy(all, ({ name }) => name)].flatMap(([name, results]) => {
       const verdict = foldVerdicts(results.map((one) => one.verdict));
       const deciding = results.filter((one) => one.verdict === verdict);
       const [shown] = deciding.toSorted((a, b) => (rank(b, b.round) ?? 0) - (rank(a, a.round) ?? 0));

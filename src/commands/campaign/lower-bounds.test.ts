@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { renderHtml } from '../../verdict/report/run-document.js';
@@ -43,7 +43,7 @@ describe('a run whose outage did not end by itself', () => {
 });
 
 describe('the statistics of such rounds', () => {
-  it('are exact unless a longer outage would change them', () => {
+  it('are exact unless a longer outage would change them', async () => {
     const sample = fc.record({ value: fc.nat(50), more: fc.nat(50), isOpen: fc.boolean() });
     const property = fc.property(fc.array(sample, { minLength: 1 }), (all) => {
       const seen = summarize(all.map(({ value, isOpen }) => ({ value, isLowerBound: isOpen || undefined })));
@@ -52,7 +52,7 @@ describe('the statistics of such rounds', () => {
         seen?.lowerBounds?.includes(name) ? Number(truth?.[name]) >= seen[name] : truth?.[name] === seen?.[name];
       expect(STATISTICS.filter((name) => !holds(name))).toEqual([]);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it('count a round in which writes never came back', () => {

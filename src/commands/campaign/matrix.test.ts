@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { StackContext } from '../../scenario/file/check.js';
 import { scenarioFrom } from '../../scenario/file/load.js';
@@ -64,7 +64,7 @@ describe('--matrix', () => {
     expect(matrixFromText(matrixAsText(dimensions))).toEqual(dimensions);
   });
 
-  it('reads a stored label as the value that it names', () => {
+  it('reads a stored label as the value that it names', async () => {
     const amount = fc.nat(100_000).map((number) => number / 1000);
     const time = fc.tuple(amount, fc.constantFrom('', 's', ' s', 'ms', ' min', 'm')).map((parts) => parts.join(''));
     const texts = fc.oneof(time, fc.constantFrom('on', 'Off', 'none', 'true'), fc.string());
@@ -72,7 +72,7 @@ describe('--matrix', () => {
       const read = parseMatrixValue(text, unit);
       expect(parseMatrixValue(read.label, unit)).toEqual(read);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 
   it("gives a worker the campaign's cells, although jsonb puts short keys first", () => {

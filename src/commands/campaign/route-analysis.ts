@@ -1,5 +1,4 @@
 import { formatList } from '../../core/words.js';
-import { grouped } from '../../core/grouped.js';
 import { quantile, quantileInterval, type ConfidenceInterval } from './stats/quantile.js';
 import type { Cell, Round, RoundRoute } from './campaign.js';
 import { NO_END } from './round.js';
@@ -56,7 +55,7 @@ export function routeDistributionsOf({ rounds }: Pick<Cell, 'rounds'>): RouteDis
 /** A sentence that names the routes on which writes stayed down in any round of any cell; none if all came back. */
 export function describeRoutesDown(cells: readonly { routes?: readonly RouteDistribution[] }[]): string[] {
   const all = cells.flatMap(({ routes }) => routes ?? []);
-  const down = [...grouped(all, ({ name }) => name)].flatMap(([name, own]) => {
+  const down = [...Map.groupBy(all, ({ name }) => name)].flatMap(([name, own]) => {
     const rounds = own.reduce((sum, route) => sum + route.rounds, 0);
     const back = own.reduce((sum, route) => sum + route.back, 0);
     return back === rounds ? [] : [`${name} (${rounds - back} of ${plural(rounds, 'round')})`];

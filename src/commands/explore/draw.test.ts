@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { scenarioFrom } from '../../scenario/file/load.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
@@ -32,7 +32,7 @@ async function expectValid(from: Ground, seed: number, count: number) {
 
 describe('a series', () => {
   it('has only valid scenarios of one to four faults', async () => {
-    const property = fc.asyncProperty(fc.nat(), (seed) => expectValid(ground, seed, 25));
+    const property = fc.property(fc.nat(), (seed) => expectValid(ground, seed, 25));
     await fc.assert(property, { numRuns: 4, seed: 57 });
   });
 
@@ -48,12 +48,12 @@ describe('a series', () => {
     await expectValid({ setups: setups.slice(-1), variants }, 3, 15);
   });
 
-  it('is the same for the same seed, and another for another', () => {
+  it('is the same for the same seed, and another for another', async () => {
     const property = fc.property(fc.nat(1_000_000), (seed) => {
       expect(drawn(ground, seed, 10)).toEqual(drawn(ground, seed, 10));
       expect(drawn(ground, seed + 1, 10)).not.toEqual(drawn(ground, seed, 10));
     });
-    fc.assert(property, { numRuns: 2, seed: 57 });
+    await fc.assert(property, { numRuns: 2, seed: 57 });
   });
 
   it('reaches every state, hardly repeats a combination, and gives each step its own seed', () => {

@@ -1,4 +1,3 @@
-import { grouped } from '../../core/grouped.js';
 import type { RunRecord } from './store.js';
 import { hasTag } from '../../verdict/checks/index.js';
 
@@ -22,5 +21,5 @@ export function symptomOf({ verdict, cause, failed: [check = ''], replication }:
 
 /** Runs with equal symptoms, in the order of their first. */
 export function groupsOf(records: readonly RunRecord[]): [RunRecord, ...RunRecord[]][] {
-  return [...grouped(records, symptomOf).values()] as [RunRecord, ...RunRecord[]][];
+  return [...Map.groupBy(records, symptomOf).values()] as [RunRecord, ...RunRecord[]][];
 }

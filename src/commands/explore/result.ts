@@ -1,7 +1,6 @@
 import type { VersionStamp } from '../../core/harness-version.js';
 import type { Tally } from '../bisect/sequential.js';
 import { HAZARDS } from '../../verdict/hazards/hazards.js';
-import { grouped } from '../../core/grouped.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { coverageOf, type Cell, type StateCoverage } from './coverage.js';
 import { groupsOf } from './groups.js';
@@ -91,7 +90,7 @@ export function summarise(
       conclusive: records.filter(isConclusive).length,
       coverage: coverageOf(seen, possible),
     },
-    hazards: [...grouped(named, ({ name }) => name)]
+    hazards: [...Map.groupBy(named, ({ name }) => name)]
       .map(([name, runs]) => ({
         name,
         text: HAZARDS.find((hazard) => hazard.name === name)?.text ?? '',

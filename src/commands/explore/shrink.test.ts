@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../core/random.js';
 import { parseDuration } from '../../core/units.js';
@@ -49,7 +49,7 @@ describe('shrinking', () => {
         width: fc.integer({ min: 1, max: 4 }),
       }),
     );
-    const property = fc.asyncProperty(cases, async ({ count, culprits, width }) => {
+    const property = fc.property(cases, async ({ count, culprits, width }) => {
       const named = culprits.toSorted(([a], [b]) => a - b).map(([place, ms]) => [`node${place}`, ms] as const);
       const { smallest, tally, end } = await shrink(kills(count), oracle(new Map(named), 1, 1, { width }).how);
       expect(summaryOf(smallest)).toEqual(named);

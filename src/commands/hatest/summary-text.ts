@@ -4,7 +4,6 @@ import type { NodeAnswer } from './attempt.js';
 import { describeError, formatHosts, nameNode, toTheSecond } from './describe-answer.js';
 import { describeOmitted, fitScreen, pickLongest, WIDTH } from './one-screen.js';
 import { SHOWN_RANGES, type HatestSummary, type OutageSummary } from './summary.js';
-import { grouped } from '../../core/grouped.js';
 import { plural } from '../../core/units.js';
 
 const SHOWN_ERRORS = 3;
@@ -134,7 +133,7 @@ export function freshnessLines({ freshness }: HatestSummary): string[] {
 
 function answeredLines({ answered }: HatestSummary): string[] {
   const nodes = [
-    ...grouped(answered, ({ answer }) => `${nameNode(answer)} (${answer.inRecovery ? 'replica' : 'primary'})`),
+    ...Map.groupBy(answered, ({ answer }) => `${nameNode(answer)} (${answer.inRecovery ? 'replica' : 'primary'})`),
   ].map(([node, same]) => `${node} ${same.reduce((sum, { count }) => sum + count, 0)}`);
   const more = nodes.length > SHOWN_NODES ? `, and ${nodes.length - SHOWN_NODES} more` : '';
   return nodes.length > 0 ? [`answers by node: ${nodes.slice(0, SHOWN_NODES).join(', ')}${more}`] : [];

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 // Loaded on demand otherwise, within the first test's time.
 import '../../deployment/input/read-config.js';
@@ -103,7 +103,7 @@ describe('--config', () => {
 });
 
 describe('--set', () => {
-  it('reads any spelling and any separator', () => {
+  it('reads any spelling and any separator', async () => {
     const name = fc.constantFrom('loop_wait', 'loopWait', 'loop-wait');
     const check = fc.property(
       name,
@@ -121,7 +121,7 @@ describe('--set', () => {
         ]);
       },
     );
-    fc.assert(check, { seed: 1, numRuns: 30 });
+    await fc.assert(check, { seed: 1, numRuns: 30 });
   });
 
   it.each<[string, object, string]>([

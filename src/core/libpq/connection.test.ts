@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { UsageError } from '../errors.js';
 import { passwordFor, resolveConnection } from './connection.js';
@@ -20,7 +20,7 @@ function file(name: string, text: string | Buffer): string {
   return join(HOME, name);
 }
 
-it('reads any password from each form of a connection string', () => {
+it('reads any password from each form of a connection string', async () => {
   const property = fc.property(fc.string({ unit: 'grapheme', minLength: 1 }), fc.string(), (first, rest) => {
     const password = first + rest;
     for (const text of [
@@ -31,10 +31,10 @@ it('reads any password from each form of a connection string', () => {
       expect(parseConninfo(text, '--x')).toEqual({ host: 'h', user: 'u', password });
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-it('shows no part of a password that lacks its escapes', () => {
+it('shows no part of a password that lacks its escapes', async () => {
   const signs = fc.string({ unit: fc.constantFrom('XX', '1', ...`@/?#&=%:,' \\`.split('')), maxLength: 4 });
   const shownOf = (text: string) => {
     try {
@@ -55,7 +55,7 @@ it('shows no part of a password that lacks its escapes', () => {
       expect(withoutPassword(text) + shownOf(text)).not.toContain('XX');
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 it.each([

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { maskOutgoing } from '../output.js';
@@ -101,7 +101,7 @@ it.each([
   expect(hideCommandSetting(command)).toBe(shown ?? command);
 });
 
-it('hides a known secret however a file escapes it, and leaves JSON valid', () => {
+it('hides a known secret however a file escapes it, and leaves JSON valid', async () => {
   const inHtml = (text: string) => text.replaceAll(/[&<>"']/g, (one) => `&#${one.charCodeAt(0)};`);
   const forms: ((text: string) => string)[] = [
     String,
@@ -120,7 +120,7 @@ it('hides a known secret however a file escapes it, and leaves JSON valid', () =
       expect(JSON.parse(maskOutgoing(JSON.stringify(form(secret))))).not.toMatch(/head|tail/);
     }
   };
-  fc.assert(fc.property(fc.stringMatching(/^[a-z'"\\&<*$%/ é]{0,5}$/), holds), { seed: 1, numRuns: 25 });
+  await fc.assert(fc.property(fc.stringMatching(/^[a-z'"\\&<*$%/ é]{0,5}$/), holds), { seed: 1, numRuns: 25 });
 });
 
 it('hides the start of a secret that a message has cut short', () => {

@@ -77,7 +77,7 @@ function matchAny(sources: readonly string[]): RegExp | null {
 function matchEscaped(text: string): string {
   return text.replaceAll(/\s+|[^A-Za-z\d]/gu, (character) => {
     if (/\s/.test(character)) return String.raw`(?:\s|\\{1,4}[nrt]|%20|\+)+`;
-    const literal = character.replace(/[\\^$.*+?()[\]{}|]/, '\\$&');
+    const literal = RegExp.escape(character);
     const inUrl = Buffer.from(character).toString('hex').replaceAll(/../g, '%$&');
     const one = String.raw`(?:\\{0,7}${literal}|&#?\w{2,6};|${inUrl}|${inUrl.toUpperCase()}|(?:\\{1,4}u[\da-f]{4}){1,2})`;
     // A shell writes a quote as '\'', and SQL, YAML and CSV double it.

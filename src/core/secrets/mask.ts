@@ -59,7 +59,7 @@ function matchAny(secrets: readonly string[]): RegExp | null {
   const sources = secrets
     .toSorted((a, b) => b.length - a.length)
     .map((secret) => {
-      const source = secret.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+      const source = RegExp.escape(secret);
       return ORDINARY.test(secret) ? `(?<![A-Za-z\\d])${source}(?![A-Za-z\\d])` : source;
     });
   // A stand-in matches too, so that no secret is found inside it.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { z } from 'zod';
@@ -20,10 +20,10 @@ it.each([
   expect(() => read(text)).toThrow(message);
 });
 
-it('reads all that is within the limits', () => {
+it('reads all that is within the limits', async () => {
   const deepest = '['.repeat(64) + ']'.repeat(64);
   expect(JSON.stringify(read(deepest))).toBe(deepest);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue({ maxDepth: 8 }), (value) => {
       expect(JSON.stringify(read(stringify(value)))).toBe(JSON.stringify(value));
     }),

@@ -14,7 +14,6 @@ import type { ImportedStack } from '../sources/import-stack.js';
 import { pathsInStack } from './edit-stack.js';
 import { labelOf, type Input, findDeployment } from './input.js';
 import { findPatroniRelease } from '../../core/packages.js';
-import { grouped } from '../../core/grouped.js';
 
 /** Where the user has a setting, or the nearest line that could have it: "patroni.yml:12". */
 export function placeOf(input: Input, named: Setting | Edit): string | null {
@@ -126,7 +125,7 @@ export function describeEdit(input: Input, edit: Edit, nodes?: readonly string[]
 /** One change for each setting, with all nodes that get it: "X on db1 and db2". */
 export function describeChanges(input: Input, edits: readonly Edit[]): string[] {
   const nodeOf = (edit: Edit): string | undefined => ('node' in edit ? edit.node : undefined);
-  const alike = grouped(edits, (edit) => describeEdit(input, edit, nodeOf(edit) === undefined ? undefined : []));
+  const alike = Map.groupBy(edits, (edit) => describeEdit(input, edit, nodeOf(edit) === undefined ? undefined : []));
   return [...alike.values()].flatMap((same) => {
     const nodes = same.flatMap((edit) => nodeOf(edit) ?? []);
     return same[0] ? describeEdit(input, same[0], nodes.length > 0 ? nodes : undefined) : [];

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
 import { tellWrites } from '../../verdict/explain/heading/tell-outage.js';
@@ -70,7 +70,7 @@ function claimsOf(result: RunResult): string[] {
   ].filter((claim) => claim !== '');
 }
 
-it.for([...RUNS.keys()])('%s without an observer makes no other claim', { timeout: 60_000 }, (name) => {
+it.for([...RUNS.keys()])('%s without an observer makes no other claim', { timeout: 60_000 }, async (name) => {
   const whole = judged(name);
   // What cast doubt on a check may go with its observer.
   const doubtful = whole.checks
@@ -85,9 +85,8 @@ it.for([...RUNS.keys()])('%s without an observer makes no other claim', { timeou
     const left = judged(name, (event) => OBSERVERS[observer](event) && isOfNode(event));
     expect(claimsOf(left).filter((claim) => !claims.includes(claim))).toEqual([]);
   });
-  fc.assert(property, {
+  await fc.assert(property, {
     seed: 1,
-    includeErrorInReport: true,
     numRuns: 30,
     examples: observers.map((one): [typeof one, string] => [one, 'all']),
   });

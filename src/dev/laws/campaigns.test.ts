@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect } from 'vitest';
 import { exitCodeOfVerdict } from '../../cli/exit-code.js';
 import { analyse } from '../../commands/campaign/analyse.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { HistoryEvent } from '../../history/events.js';
 import type { Interval } from '../../core/interval.js';
 import { addHarm, listHit, placeHarm, type Harm } from './harms.js';

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { it } from 'vitest';
 
 /** With this variable, each law is searched for that many seconds, by default with a fresh seed. */
@@ -26,13 +26,13 @@ export function law<Case>(name: string, cases: Cases<Case>, check: (one: Case) =
       : { numRuns: cases.count + examples.length };
   it(name, { timeout: SEARCH_MS + SPARE_MS }, async () => {
     let held = 0;
-    const property = fc.asyncProperty(cases.of, async (one) => {
+    const property = fc.property(cases.of, async (one) => {
       // Vitest gives up on a worker whose event loop stands still.
       await setImmediate();
       await check(one);
       held += 1;
     });
-    await fc.assert(property, { seed: SEED, examples, includeErrorInReport: true, endOnFailure: true, ...extent });
+    await fc.assert(property, { seed: SEED, examples, endOnFailure: true, ...extent });
     if (SEARCH_MS > 0) process.stdout.write(`${held} cases with the seed ${SEED}: ${name}\n`);
   });
 }

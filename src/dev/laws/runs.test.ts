@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect } from 'vitest';
 import { exitCodeOf } from '../../cli/exit-code.js';
 import { judge } from '../../verdict/judge/judge.js';

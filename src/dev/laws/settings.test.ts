@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { settingLabel } from '../../cluster/components/settings.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';

@@ -11,7 +11,6 @@ import { readHistory } from '../../history/read.js';
 import { findStepsTime, USUAL_ROWS, type UsualShape } from '../../verdict/measure/logs/new-lines.js';
 import { listLogged } from '../../verdict/measure/logs/quotes.js';
 import { indexFacts } from '../../verdict/measure/events/facts.js';
-import { grouped } from '../../core/grouped.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 
 interface HealthyRun {
@@ -35,7 +34,7 @@ async function readHealthyRun(directory: string): Promise<HealthyRun[]> {
   const { fromMs, toMs } = findStepsTime(facts);
   const lines = listLogged(facts).filter((line) => line.fromMs >= fromMs && line.fromMs <= toMs);
   const spansMs = new Map<string, number>();
-  for (const [first, ...later] of grouped(lines, ({ node, shape }) => `${node} ${shape}`).values()) {
+  for (const [first, ...later] of Map.groupBy(lines, ({ node, shape }) => `${node} ${shape}`).values()) {
     if (!first) continue;
     spansMs.set(first.shape, Math.max(spansMs.get(first.shape) ?? 0, (later.at(-1) ?? first).fromMs - first.fromMs));
   }
@@ -44,7 +43,7 @@ async function readHealthyRun(directory: string): Promise<HealthyRun[]> {
 
 /** Each scenario has the same weight, however often it ran. */
 function countShapes(runs: readonly HealthyRun[]): UsualShape[] {
-  const scenarios = [...grouped(runs, ({ scenario }) => scenario).values()];
+  const scenarios = [...Map.groupBy(runs, ({ scenario }) => scenario).values()];
   return [...new Set(runs.flatMap(({ spansMs }) => [...spansMs.keys()]))].map((shape) => {
     const shares = scenarios.map((own) => own.filter((run) => run.spansMs.has(shape)).length / own.length);
     const share = shares.reduce((sum, one) => sum + one, 0) / shares.length;
@@ -54,7 +53,7 @@ function countShapes(runs: readonly HealthyRun[]): UsualShape[] {
 
 /** Of several rows of one shape, the higher figures count. */
 function formatTable(all: readonly UsualShape[], scenarios: readonly string[]): string {
-  const byShape = grouped(all, ({ shape }) => shape);
+  const byShape = Map.groupBy(all, ({ shape }) => shape);
   const rows = [...byShape.keys()].sort().map((shape) => {
     const same = byShape.get(shape) ?? [];
     const percent = Math.max(1, ...same.map(({ share }) => Math.round(100 * share)));

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import Docker from 'dockerode';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { followLog, loggedAt, wallMsOf } from './container-log.js';
 
@@ -35,7 +35,7 @@ it('dates a line with a stamp of whole seconds by its arrival within that second
 
 it('joins a line that is cut at any byte, with a line of the other output in between', async () => {
   const bytes = Buffer.from('Prüfung: check duration 3 ms');
-  const property = fc.asyncProperty(fc.nat(bytes.length), async (at) => {
+  const property = fc.property(fc.nat(bytes.length), async (at) => {
     const rest = Buffer.concat([bytes.subarray(at), Buffer.from('\n')]);
     const frames = [frame(1, bytes.subarray(0, at)), frame(2, 'other\n'), frame(1, rest), frame(2, 'last wor')];
     expect(await linesOf(frames)).toEqual(['other', String(bytes), 'last wor'].map((text) => `${STAMP} ${text}`));

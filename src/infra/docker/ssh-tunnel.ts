@@ -59,8 +59,11 @@ async function open(url: string): Promise<Tunnel> {
   const address = new URL(url);
   const login = ['-T', ...OPTIONS.flatMap((option) => ['-o', option]), ...destinationOf(address)];
   const how = { stdin: 'ignore', timeout: timeout('engineAnswer'), detached: true } as const;
-  const ask = async (args: string[], pattern: RegExp) =>
-    pattern.exec((await tied(execa('ssh', args, how))).stdout)?.[1];
+  const ask = async (args: string[], pattern: RegExp) => {
+    const ssh = execa('ssh', args, how);
+    tied(ssh.nodeChildProcess);
+    return pattern.exec((await ssh).stdout)?.[1];
+  };
   const host = (await ask(['-G', ...login], /^hostname (.+)$/m)) ?? address.hostname;
   const named = address.pathname.length > 1 ? decodeURIComponent(address.pathname) : undefined;
   const remote = named ?? (await ask([...login, ASK_FOR_SOCKET], /^unix:\/\/(.+)$/m)) ?? DEFAULT_SOCKET;

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { commandLine, READ_COMMAND } from './shell.js';
 
@@ -7,8 +7,8 @@ const run = (line: string, input = '') =>
   spawnSync('sh', ['-c', READ_COMMAND], { input: line + input, encoding: 'utf8' });
 const text = fc.string({ unit: fc.constantFrom(...Array.from(`'"\\\n\t $\`;&|*%(){}#!-=cn0é`)) });
 
-it('gives arguments and variables to the command as text', () => {
-  fc.assert(
+it('gives arguments and variables to the command as text', async () => {
+  await fc.assert(
     fc.property(fc.array(text), text, (words, value) => {
       const argv = ['sh', '-c', 'printf "%s\\0" "$V" "$@"', 'sh', ...words];
       const { stdout } = run(commandLine(argv, { environment: { V: value } }));

@@ -1,7 +1,6 @@
 import { byHand, setDynamic, type Edit } from '../../cluster/source/edit.js';
 import { ALL_ROLES, isSetBySql } from '../../cluster/state/commits.js';
 import type { Commits } from '../../cluster/topology/commits.js';
-import { grouped } from '../../core/grouped.js';
 import { formatList } from '../../deployment/describe.js';
 
 /** What the rule `asynchronous` says of the values of synchronous_commit that a running cluster has told. */
@@ -10,7 +9,7 @@ type Skipping = Commits['skipping'];
 
 /** "synchronous_commit = local on db1 and db2 (ALTER SYSTEM)" */
 export function describeSkipping(skipping: Skipping): string {
-  const alike = grouped(skipping, (one) => `${one.value} ${nameStatement(one)}`);
+  const alike = Map.groupBy(skipping, (one) => `${one.value} ${nameStatement(one)}`);
   const parts = [...alike.values()].flatMap((same) => {
     const [first] = same;
     if (!first) return [];
@@ -22,7 +21,7 @@ export function describeSkipping(skipping: Skipping): string {
 
 /** Returns the edits after which commits wait. Without `skipping`, only Patroni's configuration is known. */
 export function listCommitEdits(skipping: Skipping): Edit[] {
-  const bySql = [...grouped(skipping.filter(isSetBySql), nameStatement)].map(([statement, same]) => {
+  const bySql = [...Map.groupBy(skipping.filter(isSetBySql), nameStatement)].map(([statement, same]) => {
     const reset = `run \`${statement} RESET synchronous_commit\``;
     return byHand(
       same[0]?.file === undefined

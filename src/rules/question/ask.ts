@@ -8,7 +8,6 @@ import { formatList } from '../../deployment/describe.js';
 import { ANSWERS_FILE, isAnswerable } from '../../deployment/input/answers.js';
 import type { Answer, OpenQuestion } from '../../scenario/file/files-say.js';
 import { sentence } from '../../core/words.js';
-import { grouped } from '../../core/grouped.js';
 import type { Warning } from '../rule.js';
 import { formatAnswer } from '../weigh/next-steps.js';
 import type { UntestedPart } from '../weigh/standard.js';
@@ -73,7 +72,7 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
 
 /** Returns one question for each name and reason among these parts. */
 export function askAboutParts(parts: readonly UntestedPart[], question: Question): OpenQuestion[] {
-  return [...grouped(parts, ({ name, why }) => `${name} ${why}`).values()].flatMap((same) => {
+  return [...Map.groupBy(parts, ({ name, why }) => `${name} ${why}`).values()].flatMap((same) => {
     const [first] = same;
     if (!first) return [];
     const detail = first.why.replace(
@@ -95,7 +94,7 @@ function chooseAsk(part: UntestedPart): Ask {
 /** "on_start and on_stop (db1.yml:30 and db2.yml:30)" */
 function nameParts(parts: readonly UntestedPart[]): string {
   const lines = listPartLines(parts);
-  const first = [...grouped(lines, dropLine).values()].flatMap(([line]) => line ?? []);
+  const first = [...Map.groupBy(lines, dropLine).values()].flatMap(([line]) => line ?? []);
   // A whole file needs no line.
   if (parts.every(({ was, at }) => `/${at}`.endsWith(`/${was}:1`))) return formatList(first.map(dropLine));
   return formatList(parts.map(({ was }) => was)) + (first.length > 0 ? ` (${formatList(first)})` : '');

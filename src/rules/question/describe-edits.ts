@@ -9,7 +9,6 @@ import { listBootstrapLines, listLines } from '../../deployment/input/list-lines
 import { describeChanges, describeEdit } from '../../deployment/input/places.js';
 import { findInstances } from '../../deployment/programs/haproxy/load.js';
 import { sentence } from '../../core/words.js';
-import { grouped } from '../../core/grouped.js';
 import { dropLine } from './blamed-lines.js';
 
 type DynamicEdit = Edit & { of: 'dynamic' };
@@ -18,11 +17,11 @@ type ProxyEdit = Edit & { of: 'proxy' };
 /** Returns one imperative sentence for the edits of each place, with its files. `blamed` are the lines of the cause. */
 export function describeEdits(edits: readonly Edit[], blamed: readonly string[], input: Input): string[] {
   const isDynamic = (edit: Edit): edit is DynamicEdit => edit.of === 'dynamic' && edit.path[0] !== 'pause';
-  const ofDynamic = [...grouped(edits.filter(isDynamic), (edit) => describeDynamicPlace(edit, input))].map(
+  const ofDynamic = [...Map.groupBy(edits.filter(isDynamic), (edit) => describeDynamicPlace(edit, input))].map(
     ([place, same]) =>
       `Set ${formatList(same.map((one) => describeEdit(input, { ...one, path: findPath(one, input).slice(-1) })))} ${place}.`,
   );
-  const others = grouped(
+  const others = Map.groupBy(
     edits.filter((edit) => !isDynamic(edit)),
     nameGroup,
   );

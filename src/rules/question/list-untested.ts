@@ -4,7 +4,6 @@ import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
 import type { Acceptance, FileRemark } from '../../scenario/file/files-say.js';
 import { listFaults } from '../../scenario/file/steps.js';
 import { sentence } from '../../core/words.js';
-import { grouped } from '../../core/grouped.js';
 import type { Input } from '../../deployment/input/input.js';
 import type { Warning } from '../rule.js';
 import { isExpectedIn, showsIn } from '../weigh/failure.js';
@@ -26,7 +25,7 @@ export function listUntested(question: Question): FileRemark[] {
     (warning) => findRisk(warning, question) ?? findWeakness(warning, question) ?? [],
   );
   const routes = listOpenParts(input).filter((part) => isBesideProxy(part, input));
-  const ofRoutes = [...grouped(routes, ({ otherRoute }) => otherRoute)].map(([route, same]) => ({
+  const ofRoutes = [...Map.groupBy(routes, ({ otherRoute }) => otherRoute)].map(([route, same]) => ({
     text: `Clients that connect through ${route}.`,
     at: listPartLines(same),
   }));
@@ -71,7 +70,7 @@ export function listAccepted(question: Question): Acceptance[] {
     at: listPartLines([part]),
     isLeftOut: isLeftOut(part),
   }));
-  return [...grouped([...parts, ...warnings], ({ name }) => name)].flatMap(([name, same]) => {
+  return [...Map.groupBy([...parts, ...warnings], ({ name }) => name)].flatMap(([name, same]) => {
     const reason = same[0]?.reason;
     const at = [...new Set(same.flatMap((one) => one.at))];
     return reason === undefined

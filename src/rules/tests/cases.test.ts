@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Objectives, Warning } from '../rule.js';
 import { configurationOf } from '../../deployment/input/configuration.js';
@@ -103,7 +103,7 @@ describe('the fixes', () => {
 
   it('of several mistakes give the twin of the patched files, and cause no warning', { timeout: 120_000 }, async () => {
     const changes = fixable.flatMap(([name, { change }]) => (change && !name.startsWith('standby') ? name : []));
-    const property = fc.asyncProperty(fc.subarray(changes, { minLength: 2, maxLength: 6 }), async (names) => {
+    const property = fc.property(fc.subarray(changes, { minLength: 2, maxLength: 6 }), async (names) => {
       const chosen = cases.flatMap(([name, { change }]) => (change && names.includes(name) ? change : []));
       // Two ports for reads would have the same name.
       fc.pre(all(...chosen)('', 'haproxy.cfg').split('listen').length <= 2);
@@ -129,7 +129,7 @@ describe('the fixes', () => {
     async () => {
       const [ttl, short] = [fc.integer({ min: 10, max: 90 }), fc.integer({ min: 1, max: 20 })];
       const rto = fc.integer({ min: 30, max: 60 });
-      const property = fc.asyncProperty(fc.tuple(ttl, short, short), rto, async (times, seconds) => {
+      const property = fc.property(fc.tuple(ttl, short, short), rto, async (times, seconds) => {
         const change = all(timers(...times), drop('failsafe_mode'));
         const { after, made } = await fixed({ change, objectives: { rtoMs: seconds * 1000 } });
         const { ttlMs, loopWaitMs, retryTimeoutMs } = (await configurationOf(after.input)).patroni;

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { fileLineOf, joinedText } from '../../deployment/programs/haproxy/files.js';
 import { warningsOf } from '../weigh/configuration.js';
@@ -68,7 +68,7 @@ describe('an HAProxy with several files', () => {
     await expect(audit({ 'conf.d/a.txt': '' }, ['conf.d'])).rejects.toThrow('has no file *.cfg');
   });
 
-  it('finds each line of the joined text in its file', () => {
+  it('finds each line of the joined text in its file', async () => {
     const text = fc.array(fc.stringMatching(/^[a-c]{0,3}$/)).map((lines) => lines.join('\n'));
     const property = fc.property(fc.array(text, { minLength: 1 }), (texts) => {
       const files = texts.map((one, index) => ({ path: String(index), text: one }));
@@ -81,6 +81,6 @@ describe('an HAProxy with several files', () => {
           .map((_line, at) => fileLineOf({ files }, at + 1)),
       ).toEqual(expected);
     });
-    fc.assert(property, { seed: 1, numRuns: 50 });
+    await fc.assert(property, { seed: 1, numRuns: 50 });
   });
 });

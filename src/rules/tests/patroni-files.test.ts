@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { readCustomConf } from '../../deployment/programs/patroni/postgres-files.js';
 import { openDeployedFiles } from '../../cluster/source/file-system.js';
@@ -165,7 +165,7 @@ it.each<[string, HostsVariation, string, Slot[]?]>([
 
 it('reads back any quoted value of a postgresql.conf', () =>
   fc.assert(
-    fc.asyncProperty(fc.string(), fc.constantFrom(' ', '=', ' = '), async (value, sign) => {
+    fc.property(fc.string(), fc.constantFrom(' ', '=', ' = '), async (value, sign) => {
       const text = `a.b${sign}'${value.replaceAll(/['\\]/g, '$&$&')}' # it's so`;
       const fileSystem = openDeployedFiles([{ path: 'c', deployedAt: '/c', text }]);
       const read = await readCustomConf(

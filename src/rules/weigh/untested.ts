@@ -1,7 +1,6 @@
 import type { Assumption, NextStep } from '../../cluster/source/origin.js';
 import { DRILL_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
 import { requirement } from '../../deployment/fix.js';
-import { grouped } from '../../core/grouped.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { isHarmless, type ClusterPart, type Change } from '../../cluster/topology/changes.js';
 import type { Objectives, Warning } from '../rule.js';
@@ -85,7 +84,9 @@ export function listOpenParts(input: Input): UntestedPart[] {
 
 /** Returns the reasons for which objectives stay undecided, unread configuration first. */
 export function explainUntested(input: Input, objectives: Objectives): Untested[] {
-  const groups = grouped(listOpenParts(input), ({ affects, kind, option }) => [affects, LABELS[kind], option].join());
+  const groups = Map.groupBy(listOpenParts(input), ({ affects, kind, option }) =>
+    [affects, LABELS[kind], option].join(),
+  );
   const all = [...groups.values()].flatMap((same) =>
     same[0] ? explainParts(same[0], same, chooseStep(same[0], input, objectives)) : [],
   );
@@ -100,7 +101,7 @@ const LABELS: Readonly<Partial<Record<Change['kind'], string>>> = { assumed: 'As
 
 function explainParts(first: UntestedPart, same: readonly UntestedPart[], step: NextStep): Untested {
   const { affects, kind } = first;
-  const subjects = [...grouped(same, (one) => one.was).values()].map(describeSubjects);
+  const subjects = [...Map.groupBy(same, (one) => one.was).values()].map(describeSubjects);
   const more = subjects.length > MOST_NAMED ? ` and ${subjects.length - MOST_NAMED} more` : '';
   const reason = `${LABELS[kind] ?? 'Not tested'}: ${subjects.slice(0, MOST_NAMED).join(', ')}${more}.`;
   const acceptable = same.some(({ changesSettings }) => changesSettings) ? undefined : same.map(({ name }) => name);

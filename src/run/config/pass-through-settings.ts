@@ -141,12 +141,10 @@ async function tagProblems(node: StackNode, { tags }: PassThroughSettings): Prom
   const wanted = tags[node.name];
   if (!wanted) return [];
   const { tags: found = {} } = await retry(`the tags of ${node.name}`, () => patroniStatus(node));
-  return (
-    Object.entries(wanted)
-      // Patroni does not list tags that are off (patroni/tags.py).
-      .filter(([tag, value]) => !(found[tag] === value || (value === false && found[tag] === undefined)))
-      .map(([tag, value]) => `expected tag ${tag} ${String(value)}, GET /patroni has ${shownValue(found[tag])}`)
-  );
+  return Object.entries(wanted)
+    // Patroni does not list tags that are off (patroni/tags.py).
+    .filter(([tag, value]) => !(found[tag] === value || (value === false && found[tag] === undefined)))
+    .map(([tag, value]) => `expected tag ${tag} ${String(value)}, GET /patroni has ${shownValue(found[tag])}`);
 }
 
 function shownValue(value: unknown): string {

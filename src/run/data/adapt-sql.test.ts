@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SqlAdapter } from './adapt-sql.js';
 import { SqlPieces } from '../../scenario/file/dumps/sql-pieces.js';
@@ -48,14 +48,14 @@ const DROPPED = [
 
 it('drops only what is about the old server and keeps each line in place, however the file is cut', async () => {
   const script = fc.array(fc.constantFrom(...KEPT, ...DROPPED));
-  const holds = fc.asyncProperty(script, fc.integer({ min: 1, max: 200 }), async (parts, chunkBytes) => {
+  const holds = fc.property(script, fc.integer({ min: 1, max: 200 }), async (parts, chunkBytes) => {
     const wanted = parts.map((part) => (KEPT.includes(part) ? part : part.replace(/[^\n]/g, '')));
     expect(await adapted(parts.join('\n'), chunkBytes)).toBe(wanted.join('\n'));
   });
   await fc.assert(holds, { seed: 1, numRuns: 300 });
 });
 
-it('loses no byte of any text when it splits it', () => {
+it('loses no byte of any text when it splits it', async () => {
   const unit = fc.constantFrom(
     ..."' E' \" $$ $a$ -- /* */ ; \\ \\. \n \r x \xa0".split(' '),
     ' ',
@@ -66,7 +66,7 @@ it('loses no byte of any text when it splits it', () => {
     const pieces = [...chunks.flatMap((chunk) => splitter.push(chunk)), ...splitter.end()];
     expect(pieces.map((piece) => piece.text).join('')).toBe(chunks.join(''));
   });
-  fc.assert(holds, { seed: 1, numRuns: 500 });
+  await fc.assert(holds, { seed: 1, numRuns: 500 });
 });
 
 it('takes Latin-1 out of comments, which the server would refuse, and out of nothing else', async () => {

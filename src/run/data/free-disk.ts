@@ -4,7 +4,6 @@ import { EnvironmentError } from '../../core/errors.js';
 import { GB } from '../../core/size.js';
 import { timeout } from '../../core/timeouts.js';
 import { execute } from '../../infra/docker/exec.js';
-import { grouped } from '../../core/grouped.js';
 import { formatBytes } from '../../core/units.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 
@@ -33,7 +32,7 @@ export function disksOf(docker: Docker, cluster: Cluster): Promise<NodeDisk[]> {
 
 /** @throws EnvironmentError `DISK_SPACE` unless every node can take so much more, and a reserve remains. */
 export function requireFreeDisk(disks: readonly NodeDisk[], bytesPerNode: number): void {
-  for (const sharing of grouped(disks, ({ device }) => device).values()) {
+  for (const sharing of Map.groupBy(disks, ({ device }) => device).values()) {
     const { freeBytes = 0, totalBytes = 0 } = sharing[0] ?? {};
     const needed = sharing.length * bytesPerNode + Math.min(2 * GB, totalBytes / 20);
     if (freeBytes >= needed) continue;

@@ -1,4 +1,3 @@
-import { grouped } from '../../core/grouped.js';
 import { stackKey } from '../stack/stack-pool.js';
 import type { Job } from './job.js';
 
@@ -7,8 +6,8 @@ import type { Job } from './job.js';
  * unused stack begins its group. Otherwise the order stays.
  */
 export function inSharingOrder<J extends Job>(jobs: readonly J[]): J[] {
-  return [...grouped(jobs, (job) => job.stackGroup ?? stackKey(job)).values()].flatMap((group) =>
-    [...grouped(group, ({ settings }) => JSON.stringify(settings)).values()]
+  return [...Map.groupBy(jobs, (job) => job.stackGroup ?? stackKey(job)).values()].flatMap((group) =>
+    [...Map.groupBy(group, ({ settings }) => JSON.stringify(settings)).values()]
       .flat()
       .toSorted((a, b) => Number(b.scenario.stack.fresh) - Number(a.scenario.stack.fresh)),
   );

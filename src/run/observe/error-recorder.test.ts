@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Mask } from '../../core/secrets/mask.js';
 import type { LogError } from '../../history/log-error.js';
@@ -135,7 +135,7 @@ it('counts a flood in one event a second', () => {
   ]);
 });
 
-it('makes printable messages of any lines', () => {
+it('makes printable messages of any lines', async () => {
   const start = fc.constantFrom(
     '',
     '{',
@@ -148,5 +148,5 @@ it('makes printable messages of any lines', () => {
   const holds = (lines: string[]): void => {
     for (const { message } of record(lines)) expect(message).toMatch(/^\P{Cc}+$/u);
   };
-  fc.assert(fc.property(fc.array(line), holds), { seed: 1 });
+  await fc.assert(fc.property(fc.array(line), holds), { seed: 1 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { listArguments } from '../../core/secrets/commands.js';
 import { Mask } from '../../core/secrets/mask.js';
@@ -34,8 +34,8 @@ it.each([
   "2026-03-01 10:00:00,123 DEBUG: settings {'username': 'r', 'password': 'X'}",
   `${STAMP} [7] DETAIL:  The failed archive command was: PGPASSWORD=X push --to s3://id:X@store/wal`,
   'connecting to https://operator:X@db1:8008/',
-])('hides the password of %s', (line) => {
-  fc.assert(
+])('hides the password of %s', async (line) => {
+  await fc.assert(
     fc.property(fc.stringMatching(/^[a-z0-9!%/@ ]{0,8}$/), (rest) => {
       const secret = `hunter2${line.includes('://') ? rest.replaceAll(' ', '') : rest}tail`;
       expect(maskSecrets(line.replaceAll('X', secret))).not.toMatch(/hunter2|tail/);
@@ -111,14 +111,14 @@ it.each([
   ['sh -c "push \'X\'"', "unknown login 'X': denied"],
   ['cp %p /archive/X/%f', "cp: cannot create regular file '/archive/X/000000010000000000000003': denied"],
   ['curl https://hooks.example/services/X', 'no hook at https://hooks.example/services/X: denied'],
-])('hides what %s repeats of its arguments, and keeps the reason', (command, line) => {
+])('hides what %s repeats of its arguments, and keeps the reason', async (command, line) => {
   const holds = (rest: string): void => {
     const secret = `swordfish${rest}`;
     const [masked] = maskLines([line.replace('X', secret)], command.replace('X', secret));
     expect(masked).not.toContain('swordfish');
     expect(masked).toMatch(/: denied$/);
   };
-  fc.assert(fc.property(fc.stringMatching(/^[a-zA-Z0-9+_.!*-]{0,8}[a-z0-9]$/), holds), { seed: 1, numRuns: 50 });
+  await fc.assert(fc.property(fc.stringMatching(/^[a-zA-Z0-9+_.!*-]{0,8}[a-z0-9]$/), holds), { seed: 1, numRuns: 50 });
 });
 
 it('learns the arguments of a command that is set during the run', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Mask } from '../../core/secrets/mask.js';
 import type { LogMessage } from '../../history/log-message.js';
@@ -136,7 +136,7 @@ it('says from when it leaves new messages out', () => {
   expect([events.length, events.at(-1)]).toMatchObject([1001, { kind: 'log-overflow', t: 10_000 }]);
 });
 
-it('makes short, printable messages of any lines', () => {
+it('makes short, printable messages of any lines', async () => {
   const line = fc.tuple(
     fc.constantFrom('', '{', INFO, 'pg_rewind: ', `${POSTGRES}LOG:  `, `${POSTGRES}DETAIL:  `),
     fc.string({ unit: 'binary-ascii', size: 'large' }),
@@ -144,5 +144,5 @@ it('makes short, printable messages of any lines', () => {
   const holds = (lines: string[][]): void => {
     for (const { message } of record(lines.map((parts) => parts.join('')))) expect(message).toMatch(/^\P{Cc}{1,401}$/u);
   };
-  fc.assert(fc.property(fc.array(line), holds), { seed: 1 });
+  await fc.assert(fc.property(fc.array(line), holds), { seed: 1 });
 });

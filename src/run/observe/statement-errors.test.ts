@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { NewEvent } from '../../history/events.js';
 import { StatementErrorRecorder } from './statement-errors.js';
@@ -36,10 +36,10 @@ it.each([
   expect(record(lines, 100).map(([, , count]) => count)).toEqual(counts);
 });
 
-it('never keeps a quoted value of a statement', () => {
+it('never keeps a quoted value of a statement', async () => {
   const property = fc.property(fc.string(), (value) => {
     const events = record([logged('ERROR', READ_ONLY), logged('STATEMENT', `UPDATE t SET a = '${value}'`)]);
     expect(events).toEqual([[READ_ONLY, 'UPDATE t SET a', 1]]);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -49,7 +49,8 @@ async function runShell(commands: readonly string[], terminal: Terminal): Promis
   signal.throwIfAborted();
   log(commands.join('\n'));
   const input = `${[...functions, ...commands].join('\n')}\n`;
-  const shell = tied(execa('sh', { input, env, all: true, reject: false, detached: true }));
+  const shell = execa('sh', { input, env, all: true, reject: false, detached: true });
+  tied(shell.nodeChildProcess);
   const kill = (): void => {
     try {
       if (shell.pid !== undefined) process.kill(-shell.pid, 'SIGKILL');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { clientWriteOf, routeEventOf } from './events.js';
 import { lineWriter } from './output.js';
@@ -61,7 +61,7 @@ describe('the protocol', () => {
     expect(requests.map((one) => clientWriteOf(one, 'shop'))).toMatchObject([{ seq: 7, outcome }]);
   });
 
-  it('gives a request for each begin, or a ProtocolError', () => {
+  it('gives a request for each begin, or a ProtocolError', async () => {
     const type = fc.constantFrom('begin', 'begin', 'ok', 'error');
     const line = fc.record(
       { type, id: fc.nat(2), code: fc.jsonValue(), ns: fc.nat() },
@@ -76,12 +76,12 @@ describe('the protocol', () => {
       }
     };
     const lines = fc.array(fc.oneof(line, line, line, fc.json(), fc.string()), { maxLength: 4 });
-    expect(fc.check(fc.property(lines, holds), { seed: 1, numRuns: 500 }).counterexample).toBeNull();
+    await fc.assert(fc.property(lines, holds), { seed: 1, numRuns: 500 });
   });
 });
 
 describe('the output of a client', () => {
-  it('gives the same lines wherever it is cut', () => {
+  it('gives the same lines wherever it is cut', async () => {
     const property = fc.property(fc.array(fc.string({ unit: 'grapheme' })), fc.nat(60), (lines, cut) => {
       const seen: string[] = [];
       const writer = lineWriter((line) => seen.push(line));
@@ -89,7 +89,7 @@ describe('the output of a client', () => {
       for (const part of [bytes.subarray(0, cut), bytes.subarray(cut)]) writer.write(part);
       expect(seen).toEqual(lines);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it('is passed on when a line has no end', () => {

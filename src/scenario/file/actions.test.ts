@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { requireCommandsAllowed } from './commands.js';
@@ -62,7 +62,7 @@ it.each([
 
 it('keeps the text of any command', async () => {
   const texts = fc.string({ unit: fc.constantFrom('a', ' ', '\n', "'", '"', '$', '\\', '#', ':', 'é') });
-  const keeps = fc.asyncProperty(texts, async (text) => {
+  const keeps = fc.property(texts, async (text) => {
     const steps = [{ sql: `x${text}` }, { exec: ['x', text] }];
     expect((await scenarioFrom({ name: 'x', title: 'X', expect: ANY, steps })).scenario.steps).toMatchObject(steps);
   });

@@ -1,7 +1,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { MB, parseSize } from '../../core/size.js';
@@ -21,11 +21,11 @@ const sql = file('my shop.sql', 'SELECT;');
 file('a.zst', Buffer.from('28b52ffd', 'hex'));
 const loaded = await findScenario('loaded-leader-kill');
 
-it('reads a size however it is spelled', () => {
+it('reads a size however it is spelled', async () => {
   const holds = fc.property(fc.nat(), fc.constantFrom('MB', ' MB', 'mb', 'M', 'MiB', 'Mi'), (amount, unit) => {
     expect(parseSize(`${amount}${unit}`)).toBe(amount * MB);
   });
-  fc.assert(holds, { seed: 1 });
+  await fc.assert(holds, { seed: 1 });
   expect(['1.5GB', '10', '1GB.sql', '-1GB'].map(parseSize)).toEqual([1536 * MB, null, null, null]);
 });
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { resolveSettings, settingsToEnvironment } from '../../cluster/components/settings.js';
@@ -10,9 +10,9 @@ const load = async (more: object) =>
   (await parseScenario(stringify({ name: 'sizes', expect: { leader: 'any', writeOutage: 'any' }, ...more }), 'a.yaml'))
     .scenario;
 
-test('a size that is spelt reads as the same number of bytes', () => {
+test('a size that is spelt reads as the same number of bytes', async () => {
   const sizes = fc.tuple(fc.nat(5000), fc.nat(4)).map(([amount, power]) => amount * 1024 ** power);
-  fc.assert(
+  await fc.assert(
     fc.property(
       sizes,
       (bytes) => parseSize(spellSize(bytes)) === bytes && parseRate(`${spellSize(bytes)}/s`) === bytes,

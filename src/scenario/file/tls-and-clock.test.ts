@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { jumpFrom } from '../faults/kinds/clock-jump.js';
 import { parseScenario } from './load.js';
@@ -33,7 +33,7 @@ it.each([
   await expect(parse(stack, step)).rejects.toThrow(message);
 });
 
-it('reads a jump with its sign and unit', () => {
+it('reads a jump with its sign and unit', async () => {
   const units = fc.constantFrom(...Object.entries({ s: 1e3, min: 6e4, h: 36e5, d: 864e5 }));
   const property = fc.property(
     fc.constantFrom('', '+', '-'),
@@ -43,7 +43,7 @@ it('reads a jump with its sign and unit', () => {
       expect(jumpFrom(`${sign}${count}${unit}`)?.ms).toBe((sign === '-' ? -count : count) * ms);
     },
   );
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
   expect(jumpFrom('-1.1h')?.ms).toBe(-3_960_000);
   expect(['0s', '0.5s', '5m', '--5s', '3651d', '', '5s; id'].filter(jumpFrom)).toEqual([]);
 });

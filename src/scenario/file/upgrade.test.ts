@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { scenarioFiles } from './files.js';
@@ -75,10 +75,10 @@ it("leaves every built-in scenario as it is, since they have today's spellings",
   expect(written.map(upgradeScenario)).toEqual(written);
 });
 
-it('throws on no value, and changes nothing the second time', () => {
+it('throws on no value, and changes nothing the second time', async () => {
   const key = fc.constantFrom(...'stack steps parallel target changes why replaces programs layout expect'.split(' '));
   const values = fc.anything({ key, values: [fc.constantFrom('all-etcd', 'way', 'assumed: x', 8, null)], maxDepth: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, (stored) => {
       const once = upgradeScenario(stored);
       expect(upgradeScenario(once)).toEqual(once);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { patched } from '../../cluster/components/patroni/node-config.js';
 import { inverseOf, withoutNulls } from './config-patch.js';
@@ -10,11 +10,11 @@ const { map } = fc.letrec<{ map: Record<string, unknown> }>((tie) => ({
   ),
 }));
 
-it('the inverse of any patch restores any configuration', () => {
+it('the inverse of any patch restores any configuration', async () => {
   const restores = fc.property(map.map(withoutNulls), map, (config, patch) => {
     expect(patched(patched(config, patch), inverseOf(patch, config))).toEqual(config);
   });
-  fc.assert(restores, { seed: 1 });
+  await fc.assert(restores, { seed: 1 });
 });
 
 it('the inverse names only what the patch has changed', () => {

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Remote } from '../../infra/remote/remote.js';
 import { isAnswering } from './answer.js';
@@ -88,9 +88,9 @@ describe('virtual IPs', () => {
     expect(await found(['--ip', '; reboot'])).toEqual([]);
   });
 
-  it('are all found, and nothing else, whatever follows them on their lines', () => {
+  it('are all found, and nothing else, whatever follows them on their lines', async () => {
     const line = fc.tuple(fc.ipV4(), fc.constantFrom('', '/24', ' dev eth0', '/32 label x:1', ' # }', '\t! 10.0.0.1'));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line), (lines) => {
         const text = `vrrp_instance a {\nvirtual_ipaddress {\n${lines.map((parts) => `  ${parts.join('')}\n`).join('')}}\n192.0.2.1`;
         const found = keepalivedIps(statementsOf(linesOf(text)));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseSurvey, programNamed } from './survey.js';
 
@@ -66,9 +66,9 @@ it.each(['keepalived', 'vip-manager'])('finds %s', (name) => {
   expect(parseSurvey(row(1, 0, [`/usr/sbin/${name}`, '-n'])).programs).toMatchObject([{ name }]);
 });
 
-it('gives back any argument and any variable', () => {
+it('gives back any argument and any variable', async () => {
   const text = fc.string({ minLength: 1, unit: fc.constantFrom(...Array.from('a ,=\n"é')) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text), text, (words, value) => {
       const [program] = parseSurvey(row(1, 0, ['etcd', ...words], { env: `V=${value}\0` })).programs;
       expect(program).toMatchObject({ argv: ['etcd', ...words], environment: { V: value } });

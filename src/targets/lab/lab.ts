@@ -177,7 +177,7 @@ async function configure(
     REPLICATION_PASSWORD: password(),
     REST_PASSWORD: password(),
     APP_PASSWORD: password(),
-    AUTHORITY_KEY: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    AUTHORITY_KEY: privateKey.export({ type: 'pkcs8', format: 'pem' }),
   };
   const logins = `*:*:*:app:${environment.APP_PASSWORD}\n*:*:*:postgres:${environment.SUPERUSER_PASSWORD}\n`;
   writeFileSync(files.passwordFile, logins, { mode: 0o600 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { messageOf } from '../../core/errors.js';
 import { formatEndpoint } from '../../core/route-endpoint.js';
@@ -7,7 +7,7 @@ import { readVia } from './via.js';
 
 const read = (...texts: string[]) => readVia(texts, { map: [] }, { PGUSER: 'shell', PGPASSWORD: 'pw' });
 
-it('reads an address alike with and without a login', () => {
+it('reads an address alike with and without a login', async () => {
   const address = fc.record({
     host: fc.oneof(fc.ipV4(), fc.ipV6(), fc.domain()),
     port: fc.integer({ min: 1, max: 65_535 }),
@@ -18,7 +18,7 @@ it('reads an address alike with and without a login', () => {
       expect(map).toMatchObject([{ what: 'write', service: to.host, port: to.port }]);
     expect([plain.app, withLogin.app]).toEqual([undefined, { user: 'app', dbname: 'shop', password: 'pw' }]);
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 it('takes a login without an address, and an address without a login', () => {

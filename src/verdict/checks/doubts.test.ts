@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
 import type { Scenario } from '../../scenario/file/schema.js';
@@ -38,7 +38,7 @@ describe('no load and no abort makes a pass', () => {
     abort: fc.option(fc.tuple(fc.constantFrom('interrupted', 'error', 'inconclusive'), percent), { freq: 2 }),
   });
 
-  it.for(failing.map((red, seed) => ({ ...red, seed })))('of $name: $what', ({ name, what, seed, ...red }) => {
+  it.for(failing.map((red, seed) => ({ ...red, seed })))('of $name: $what', async ({ name, what, seed, ...red }) => {
     const [written, whole] = [red.scenario ?? scenario(), red.history().events()];
     const toMs = (share: number): number => (whole.reduce((max, { t }) => Math.max(max, t), 0) * share) / 100;
     const property = fc.property(disturbances, ({ busy, isTest, abort }) => {
@@ -58,7 +58,7 @@ describe('no load and no abort makes a pass', () => {
       expect(check?.isNote).toBeUndefined();
       expect(PROOFS.includes(name) ? check?.verdict : (check?.found ?? check)?.verdict).toBe('fail');
     });
-    fc.assert(property, {
+    await fc.assert(property, {
       seed,
       numRuns: 2,
       endOnFailure: true,

@@ -1,6 +1,5 @@
 import type { ClientStart, ClientWrite, StatementError } from '../../history/client.js';
 import type { Analysis } from '../measure/analysis.js';
-import { grouped } from '../../core/grouped.js';
 import { THROTTLED, type ClientRequest } from '../measure/outage/recovery.js';
 import { listClientLimits } from './client-limits.js';
 import { doubtOwner, doubtRate } from '../measure/routes/service-doubts.js';
@@ -13,7 +12,7 @@ const WORST_FIRST: readonly ClientOutcome['state'][] = ['broken', 'not-recovered
 /** The clients of a run, the worst first. */
 export function clientOutcomesOf(analysis: Analysis): ClientOutcome[] {
   const { starts, writes } = analysis.facts.clients;
-  const byClient = grouped(writes, ({ client }) => client);
+  const byClient = Map.groupBy(writes, ({ client }) => client);
   const requests = new Map(
     starts.map(({ client }) => [client, markStored(client, byClient.get(client) ?? [], analysis)]),
   );

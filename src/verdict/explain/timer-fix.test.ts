@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { judge } from '../judge/judge.js';
 import { scenario } from '../judge/testing/cases.js';
@@ -71,7 +71,7 @@ it('keeps retry_timeout above an election of the DCS, or shortens that too', () 
   expect(edits).toContainEqual({ of: 'dynamic', path: ['retry_timeout'], value: 6 });
 });
 
-it('offers no ttl without room for three retries, and a fix is enough or names another limit', () => {
+it('offers no ttl without room for three retries, and a fix is enough or names another limit', async () => {
   const timers = fc.record({ loop: fc.integer({ min: 1, max: 15 }), retry: fc.integer({ min: 3, max: 15 }) });
   const property = fc.property(timers, fc.integer({ min: 10, max: 33 }), ({ loop, retry }, rto) => {
     fc.pre(loop + 2 * retry <= 30);
@@ -85,7 +85,7 @@ it('offers no ttl without room for three retries, and a fix is enough or names a
     [{ loop: 10, retry: 5 }, 10],
     [{ loop: 2, retry: 9 }, 10],
   ];
-  fc.assert(property, { seed: 1, numRuns: 20, examples });
+  await fc.assert(property, { seed: 1, numRuns: 20, examples });
 });
 
 it('shortens the checks of a silent server too, once a shorter ttl no longer hides them', () => {

@@ -2,7 +2,6 @@ import type { ProgramSetting } from '../../cluster/components/bound.js';
 import { recordedDcs } from '../../cluster/components/dcs-models.js';
 import { formatSetPair } from '../../cluster/components/patroni/further-settings.js';
 import type { Edit } from '../../cluster/source/edit.js';
-import { grouped } from '../../core/grouped.js';
 import { formatBound, formatDuration } from '../../core/units.js';
 import { formatList, sentence } from '../../core/words.js';
 import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
@@ -141,7 +140,7 @@ function describeChanges(edits: readonly Edit[], { filesSay }: Analysis['scenari
     const { key = name, place = usual } = keys?.[name] ?? {};
     return { place, text: `\`${key}: ${edit.value}\`` };
   });
-  const ofPatroni = [...grouped(values, ({ place }) => place)].map(
+  const ofPatroni = [...Map.groupBy(values, ({ place }) => place)].map(
     ([place, same]) => `Set ${formatList(same.map(({ text }) => text))} ${place}.`,
   );
   return [...ofHand, ...(options.length > 0 ? [ofProxy] : []), ...ofPatroni];

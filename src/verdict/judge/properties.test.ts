@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FinalRead, HistoryEvent, Outcome, Write } from '../../history/events.js';
 import { indexFacts } from '../measure/events/facts.js';
@@ -18,8 +18,8 @@ const fate = fc.record({
 });
 
 describe('the ledgers of random histories', () => {
-  it('are those of the obvious reference', () => {
-    fc.assert(
+  it('are those of the obvious reference', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fate, { maxLength: 120 }),
         fc.array(fc.integer({ min: 500, max: 520 }), { maxLength: 5 }),
@@ -87,8 +87,8 @@ const ack = fc.record({
 });
 
 describe('stale writes of random histories', () => {
-  it('are those that began after a newer timeline had acknowledged one', () => {
-    fc.assert(
+  it('are those that began after a newer timeline had acknowledged one', async () => {
+    await fc.assert(
       fc.property(fc.array(ack, { maxLength: 60 }), (drawn) => {
         const acks = drawn
           .map(({ timeline, t, tookMs, direct }, index): TimelineAck => {

@@ -1,6 +1,5 @@
 import { diffArrays } from 'diff';
 import { programTitle } from '../../cluster/components/process-models.js';
-import { grouped } from '../../core/grouped.js';
 import { OMITTED, type RecordedFile, type RecordedLine } from '../../scenario/file/configuration-record.js';
 
 /** A difference between two configurations. Without `from` it was added, and without `to` it was removed. */
@@ -104,7 +103,7 @@ function compareWords(old: RecordedLine, now: RecordedLine): ConfigurationChange
 
 /** Makes one of the same change in several places. */
 export function mergeChanges(changes: readonly ConfigurationChange[]): ConfigurationChange[] {
-  return [...grouped(changes, ({ name, from, to }) => JSON.stringify([name, from, to])).values()].flatMap((same) =>
+  return [...Map.groupBy(changes, ({ name, from, to }) => JSON.stringify([name, from, to])).values()].flatMap((same) =>
     same.slice(0, 1).map((first) => ({ ...first, at: [...new Set(same.flatMap(({ at }) => at))] })),
   );
 }

@@ -2,7 +2,6 @@ import type { Decisions, NodeDecisions, Since } from '../explain/decisions/decis
 import type { ExcerptLine } from '../explain/decisions/excerpt.js';
 import type { Quote } from '../measure/logs/quotes.js';
 import { formatList } from '../../core/words.js';
-import { grouped } from '../../core/grouped.js';
 import type { RunResult } from '../explain/run-result.js';
 import { soft, strong, type Block, type Row, type Section } from './document/model.js';
 import { wrap } from './terminal/text.js';
@@ -143,7 +142,7 @@ export function decisionsSection(result: RunResult, beside: readonly string[]): 
 }
 
 function describeGaps({ nodes, overflows = [] }: Decisions, result: RunResult): Block {
-  const lacks = [...grouped(nodes, ({ lacksInfo }) => lacksInfo)].map(
+  const lacks = [...Map.groupBy(nodes, ({ lacksInfo }) => lacksInfo)].map(
     ([why, same]) => why && LACKS_INFO[why].replace('NODES', () => formatList(same.map(({ node }) => node))),
   );
   const full = overflows.map(

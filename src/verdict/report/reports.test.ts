@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { RunResult } from '../explain/run-result.js';
 import { renderHtml, renderMarkdown } from './run-document.js';
@@ -24,7 +24,7 @@ const all = ({ result, events }: Example) => ({
 const named = (result: RunResult, checks: readonly Check[]): RunResult => ({ ...result, checks: [...checks] });
 
 describe('every report', () => {
-  test('names every check, whatever its verdict', () => {
+  test('names every check, whatever its verdict', async () => {
     const check = fc.record({
       name: fc.stringMatching(/^[a-z]{1,12}(-[a-z]{1,12}){0,4}$/),
       verdict: fc.constantFrom('pass' as const, 'fail' as const, 'inconclusive' as const),
@@ -35,7 +35,7 @@ describe('every report', () => {
     });
     const { result, events } = exampleRun();
     const few = events.filter((event) => event.id % 40 === 0);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(check, { minLength: 1, maxLength: 12 }), (checks) => {
         for (const [report, text] of Object.entries(all({ result: named(result, checks), events: few }))) {
           for (const { name } of checks) if (!text.includes(name)) throw new Error(`${report} does not name ${name}`);

@@ -1,4 +1,3 @@
-import { grouped } from '../../core/grouped.js';
 import { plural } from '../../core/units.js';
 import { formatList } from '../../core/words.js';
 import { foldVerdicts } from '../checks/fold.js';
@@ -36,7 +35,7 @@ const MOST_NAMES = 4;
 export function listSharedRemarks(runs: readonly ListedRun[]): SharedRemark[] {
   if (runs.length < 2) return [];
   const all = runs.flatMap((run) => listRemarks(renameNodes(run.result)).map((remark) => ({ ...run, remark })));
-  return [...grouped(all, ({ remark }) => identifyRemark(remark)).values()].flatMap((same) => {
+  return [...Map.groupBy(all, ({ remark }) => identifyRemark(remark)).values()].flatMap((same) => {
     const [first] = same;
     if (!first) return [];
     const { remark, result, isPrinted } = first;
@@ -63,7 +62,7 @@ export function formatSharedRemarks(
     const more = plural(names.length - MOST_NAMES + 1, 'more run');
     return formatList(names.length > MOST_NAMES ? [...names.slice(0, MOST_NAMES - 1), more] : names);
   };
-  return [...grouped(shared, nameRuns)].map(([names, same]) => {
+  return [...Map.groupBy(shared, nameRuns)].map(([names, same]) => {
     const rows = drawRemarks(
       same.map(({ remark }) => remark),
       { packageFolder: context.packageFolder },

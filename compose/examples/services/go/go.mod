@@ -1,5 +1,5 @@
 module shop
 
-go 1.26
+go 1.27
 
-require github.com/jackc/pgx/v5 v5.13.0
+require github.com/jackc/pgx/v5 v5.14.1

@@ -7,6 +7,9 @@
   </parent>
   <groupId>shop</groupId>
   <artifactId>shop</artifactId>
+  <properties>
+    <java.version>25</java.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decideCondition } from './conditions.js';
 
 const facts = { variables: new Map([['SET', '1']]), knowsVariables: true, release: '2.8.5' };
 
-it('evaluates any expression as its parts say', () => {
+it('evaluates any expression as its parts say', async () => {
   const leaves = { '1': true, '0': false, 'defined(SET)': true, 'streq(a,b)': false, 'version_before(2.10)': true };
   const { tree } = fc.letrec<{ tree: [string, boolean] }>((tie) => ({
     tree: fc.oneof(
@@ -16,7 +16,7 @@ it('evaluates any expression as its parts say', () => {
       }),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(tree, ([text, isMet]) => {
       expect(decideCondition(text, facts)).toEqual({ isMet, isAssumed: false });
     }),

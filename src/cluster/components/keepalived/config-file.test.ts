@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readKeepalived } from './config-file.js';
 import { linesOf, statementsOf } from './statements.js';
@@ -55,11 +55,11 @@ it.each([
   expect(statementsOf(linesOf(text), 'lb1').map((one) => one.text)).toEqual(expected);
 });
 
-it('reads any text, however its parameters multiply', () => {
+it('reads any text, however its parameters multiply', async () => {
   const piece = fc.constantFrom(
     ...'{ } \n \n " # $A $A=$A$A ~SEQ(A,200) @a \\ vrrp_instance track_script group'.split(' '),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 25 }), (pieces) => {
       expect(statementsOf(linesOf(pieces.join(' '))).length).toBeLessThan(250_000);
       expect(readKeepalived(instance('') + pieces.join(' ')).instances[0]?.name).toBe('a');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readDynamicConfig } from './dynamic-config.js';
 import { listSecrets, maskDcsValue, maskParameter } from './secret-settings.js';
@@ -35,12 +35,12 @@ it('keeps equal commands equal, and different ones different', () => {
   expect(other).not.toEqual(first);
 });
 
-it('keeps no argument of any command', () => {
+it('keeps no argument of any command', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'a=\'"\\;|& $(\n'.split('')) });
   const holds = (before: string, after: string): void => {
     expect(JSON.stringify(maskConfig(withCommand(`push ${before}swordfish${after}`)))).not.toContain('swordfish');
   };
-  fc.assert(fc.property(text, text, holds), { seed: 1 });
+  await fc.assert(fc.property(text, text, holds), { seed: 1 });
 });
 
 it.each([

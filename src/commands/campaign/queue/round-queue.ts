@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import PgBoss from 'pg-boss';
+import { PgBoss } from 'pg-boss';
 import { z } from 'zod';
 import { EnvironmentError, messageOf } from '../../../core/errors.js';
 import type { Campaign } from '../campaign.js';
@@ -11,7 +11,8 @@ import { connect } from '../../../core/libpq/client.js';
 import { within } from '../../../core/wait.js';
 import { requireNoSubscriber } from '../../../scenario/workload/subscribers.js';
 
-const SCHEMA = 'patroni_chaos_queue';
+/** pg-boss 12 cannot migrate the schema of its version 10, which had the name patroni_chaos_queue. */
+const SCHEMA = 'patroni_chaos_jobs';
 
 const taskSchema = z.object({ campaign: z.string(), cell: z.int(), round: z.int() });
 
@@ -49,7 +50,7 @@ export class RoundQueue {
       // Its maintenance tries again by itself.
       boss.on('error', () => undefined);
       await boss.start();
-      await boss.createQueue(name, { name, retryLimit: RETRIES, expireInSeconds: 3600 });
+      await boss.createQueue(name, { retryLimit: RETRIES, expireInSeconds: 3600 });
       return new RoundQueue(boss, await CampaignTables.open(boss.getDb()), name);
     } catch (error) {
       await boss?.stop({ graceful: false }).catch(() => undefined);
@@ -65,13 +66,13 @@ export class RoundQueue {
   /** Adds the missing rounds of a campaign. Adding one again changes nothing. */
   async add(id: string, campaign: Campaign): Promise<void> {
     const tasks = alternateRounds(campaign).map((one) => ({ campaign: id, ...one }));
-    const jobs = tasks.map((data, index) => ({ id: idOf(data), name: this.name, data, priority: -index }));
-    if (jobs.length > 0) await this.boss.insert(jobs);
+    const jobs = tasks.map((data, index) => ({ id: idOf(data), data, priority: -index }));
+    if (jobs.length > 0) await this.boss.insert(this.name, jobs);
   }
 
   /** The next round; null: none waits. @throws the error of the queue's database. */
   async take(): Promise<Task | null> {
-    const job = await fetchJob(this.boss, this.name);
+    const [job] = await this.boss.fetch(this.name, { includeMetadata: true });
     return job ? { id: job.id, retries: job.retryCount, ...taskSchema.parse(job.data) } : null;
   }
 
@@ -153,18 +154,6 @@ export class RoundQueue {
   async close(): Promise<void> {
     await this.boss.stop({ graceful: false }).catch(() => undefined);
   }
-}
-
-/**
- * The next job of a queue, if one waits. pg-boss's own `fetch` turns every error into an empty list (its manager.js).
- * @throws the error of the query.
- */
-export async function fetchJob(boss: PgBoss, name: string): Promise<PgBoss.JobWithMetadata<unknown> | undefined> {
-  let query: Promise<unknown> | undefined;
-  const db: PgBoss.Db = { executeSql: (text, values) => (query = boss.getDb().executeSql(text, values)) };
-  const [job] = await boss.fetch(name, { includeMetadata: true, db });
-  await query;
-  return job;
 }
 
 /** For the connections to a queue whose host may vanish without a word. A result has some MB. */

@@ -1,4 +1,4 @@
-import type PgBoss from 'pg-boss';
+import type { Db } from 'pg-boss';
 import { z } from 'zod';
 import {
   campaignSchema,
@@ -80,10 +80,10 @@ const rowSchema = z.object({
 
 /** The tables of campaigns and of their results. All functions throw the errors of `pg`. */
 export class CampaignTables {
-  private constructor(private readonly db: PgBoss.Db) {}
+  private constructor(private readonly db: Db) {}
 
   /** Creates the tables on demand. */
-  static async open(db: PgBoss.Db): Promise<CampaignTables> {
+  static async open(db: Db): Promise<CampaignTables> {
     await db.executeSql(CREATE, []);
     return new CampaignTables(db);
   }

@@ -1,4 +1,3 @@
-import { grouped } from '../../../core/grouped.js';
 import type { FileRemark } from '../../../scenario/file/files-say.js';
 import type { Row } from '../../../verdict/report/document/model.js';
 import { listMistakeRows, listNextSteps, listQuestionRows } from '../../../verdict/report/result/fixes.js';
@@ -38,11 +37,11 @@ function listMistakes({ rounds }: Cell): Mistakes {
 
 /** What several configurations have in common stands once, with the lines of all. */
 function mergeRemarks(remarks: readonly FileRemark[]): FileRemark[] {
-  return [...grouped(remarks, ({ text }) => text).values()].flatMap((same) =>
+  return [...Map.groupBy(remarks, ({ text }) => text).values()].flatMap((same) =>
     same.slice(-1).map((last) => ({ ...last, at: [...new Set(same.flatMap(({ at = [] }) => at))] })),
   );
 }
 
 function keepDistinct<Item>(items: readonly Item[]): Item[] {
-  return [...grouped(items, (item) => JSON.stringify(item)).values()].flatMap((same) => same.slice(0, 1));
+  return [...Map.groupBy(items, (item) => JSON.stringify(item)).values()].flatMap((same) => same.slice(0, 1));
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { colorsFor, columns } from '../../../verdict/report/terminal/text.js';
 import { analyse } from '../analyse.js';
@@ -18,7 +18,7 @@ const draw = (chart: Chart, width = 80) => drawChartLines(chart, width, colorsFo
 const makeRounds = (outagesMs: number[], changes: Partial<Round> = {}) =>
   outagesMs.map((ms, index) => roundByHand(index + 1, ms, changes));
 
-it('stacks the phases to the median, and fits the terminal', () => {
+it('stacks the phases to the median, and fits the terminal', async () => {
   const outages = fc.array(fc.integer({ min: 1, max: 400_000 }), { minLength: 1, maxLength: 9 });
   const property = fc.property(fc.array(outages, { minLength: 1, maxLength: 3 }), fc.nat(120), (sides, more) => {
     const chart = shape(...sides.map((one) => makeRounds(one)));
@@ -26,7 +26,7 @@ it('stacks the phases to the median, and fits the terminal', () => {
       expect(parts.reduce((sum, { ms }) => sum + ms, 0)).toBeCloseTo(distribution?.p50Ms ?? NaN);
     for (const line of draw(chart, 40 + more)) expect(columns(line), line).toBeLessThanOrEqual(40 + more);
   });
-  fc.assert(property, { seed: 1, examples: [[[[368_933, 0]], 0]] });
+  await fc.assert(property, { seed: 1, examples: [[[[368_933, 0]], 0]] });
 });
 
 it('puts all bars on one axis from zero, with the limit and the spread', () => {

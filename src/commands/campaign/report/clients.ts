@@ -1,4 +1,3 @@
-import { grouped } from '../../../core/grouped.js';
 import { numbers, type Table } from '../../../verdict/report/document/model.js';
 import { count } from '../../../verdict/report/format.js';
 import type { Campaign, Statistic } from '../campaign.js';
@@ -10,7 +9,7 @@ import { summarize } from '../stats/summary.js';
 export function clientTable({ cells }: Pick<Campaign, 'cells'>): Table {
   const rows = cells.flatMap((cell) => {
     const all = cell.rounds.filter(countsForRoutes).flatMap((round) => round.clients ?? []);
-    return [...grouped(all, ({ name }) => name)].map(([name, rounds]) => {
+    return [...Map.groupBy(all, ({ name }) => name)].map(([name, rounds]) => {
       const back = rounds.filter(({ state }) => state === 'recovered');
       const ended = rounds.filter(({ state }) => state === 'recovered' || state === 'not-recovered');
       const at = (key: 'outageMs' | 'excessMs', name: Statistic): string => {

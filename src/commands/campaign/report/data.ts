@@ -1,5 +1,4 @@
 import { formatDuration, formatBytes } from '../../../core/units.js';
-import { grouped } from '../../../core/grouped.js';
 import { WORK_LABELS } from '../../../verdict/model/recovery-work.js';
 import type { Campaign } from '../campaign.js';
 
@@ -22,7 +21,7 @@ export function describeCampaignData({ cells }: Pick<Campaign, 'cells'>): string
         formatBytes,
       );
     const pieces = all.flatMap((data) => data.work);
-    const work = [...grouped(pieces, ({ kind }) => kind)].map(([kind, own]) => {
+    const work = [...Map.groupBy(pieces, ({ kind }) => kind)].map(([kind, own]) => {
       const [bytes, ms] = [own.map((one) => one.bytes), own.map((one) => one.ms)];
       const time = ms.some((one) => one !== null) ? ` in ${span(ms, formatDuration)}` : '';
       return `; ${labels[kind] ?? kind} of ${span(bytes, formatBytes)}${time}`;

@@ -1,5 +1,4 @@
 import { formatBound, formatDuration } from '../../../core/units.js';
-import { grouped } from '../../../core/grouped.js';
 import type { Measurement } from '../../../verdict/report/document/model.js';
 import { duration, formatCount } from '../../../verdict/report/format.js';
 import { formatLength } from '../../../verdict/report/lower-bounds.js';
@@ -53,7 +52,7 @@ function foldEntries(
   measure: (entry: Entry) => Measurement[],
 ): Measurement[] {
   const all = entries.flatMap((entry) => measure(entry).map((row) => ({ row, entry })));
-  const kinds = [...grouped(all, ({ row }) => JSON.stringify(row)).values()];
+  const kinds = [...Map.groupBy(all, ({ row }) => JSON.stringify(row)).values()];
   if (kinds.length === 1 && all.length === entries.length) return all.slice(0, 1).map(({ row }) => row);
   if (check === 'write-outage' && all.length > 0 && all.every(({ row }) => row.verdict === 'pass')) {
     const areLimited = entries.every(({ cell }) => findOutageLimitMs([cell]) !== undefined);

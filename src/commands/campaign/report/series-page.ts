@@ -1,5 +1,4 @@
 import { formatList } from '../../../core/words.js';
-import { grouped } from '../../../core/grouped.js';
 import { conditionsSection } from '../../../verdict/report/conditions.js';
 import { fold, small, soft, strong, verdictMark, type Document } from '../../../verdict/report/document/model.js';
 import { VERDICT_LABELS } from '../../../verdict/report/format.js';
@@ -21,7 +20,7 @@ import { tabulateDifferences } from './setup-rows.js';
 /** The answer: what each other configuration changes in which failure, or else the range of the outages. */
 export function summarizeSeries(campaigns: readonly CampaignResult[]): Summary {
   const effects = campaigns.flatMap(({ scenario, effects: all }) => all.map((effect) => ({ effect, scenario })));
-  const groups = [...grouped(effects, ({ effect }) => `${effect.setting} ${effect.to}`).values()];
+  const groups = [...Map.groupBy(effects, ({ effect }) => `${effect.setting} ${effect.to}`).values()];
   const regressed = campaigns.filter(({ comparison }) => comparison?.outcome === 'regression');
   const lacksAnswer = (one: CampaignResult): boolean =>
     one.verdict === 'inconclusive' && one.effects.some(({ isDifferent }) => isDifferent === null);

@@ -1,4 +1,3 @@
-import { grouped } from '../../../core/grouped.js';
 import { median } from '../../../core/median.js';
 import { formatBytes } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
@@ -105,7 +104,7 @@ function describeStep(step: Step, of: number): string {
 function listSteps(sides: readonly Side[]): { label: string; each: (Step | undefined)[]; isShown: boolean }[] {
   const labels: Readonly<Record<string, string>> = WORK_LABELS;
   const all = sides.map(({ cell }) => listData(cell));
-  const kinds = grouped(
+  const kinds = Map.groupBy(
     all.flat().flatMap(({ work }) => work),
     ({ kind }) => kind,
   ).keys();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseConsulFile } from './load.js';
 
@@ -22,14 +22,14 @@ it.each(['performance {', 'server =', 'server', 'a = [1', 'a = "b', 'server = {{
   },
 );
 
-it('finds a value beside any JSON, and ends for any text', () => {
+it('finds a value beside any JSON, and ends for any text', async () => {
   const options = { seed: 1, numRuns: 200 };
   const findsValue = fc.property(fc.jsonValue(), (other) => {
     expect(parseConsulFile(JSON.stringify({ other, server: true }))?.get('server')).toBe('true');
   });
-  fc.assert(findsValue, options);
+  await fc.assert(findsValue, options);
   const junk = fc.string({ unit: fc.constantFrom(...'{}[]=:,"#/*<\\$a1 \n'.split('')) });
-  fc.assert(
+  await fc.assert(
     fc.property(junk, (text) => {
       expect(() => parseConsulFile(text)).not.toThrow();
     }),

@@ -6,7 +6,7 @@ import { Network } from '../../network.js';
 import { planHaproxy } from './plan.js';
 import { parseHaproxyFiles } from './source.js';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** The places where HAProxy's configuration manual takes an address. */
 const GLOBAL = [
@@ -70,7 +70,7 @@ function rewritten(text: string, variables: Record<string, string> = {}): string
   return rewriteAlone({ source, plan, ports: { clients: () => 5432, rest: 8008, postgres: 5432 } }).text;
 }
 
-it('keeps no address of the user, wherever it stands, and keeps the options around it', () => {
+it('keeps no address of the user, wherever it stands, and keeps the options around it', async () => {
   const file = fc.record({
     global: fc.shuffledSubarray(GLOBAL),
     options: fc.shuffledSubarray(OPTIONS).map((some) => some.join(' ')),
@@ -92,10 +92,10 @@ it('keeps no address of the user, wherever it stands, and keeps the options arou
     expect(text).toContain('default-server rise 5\n');
     expect(text).toContain('server patroni2 patroni2:5432 check port 8008 fall 7 resolvers docker');
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
-it('imports a damaged file or refuses it at a line', () => {
+it('imports a damaged file or refuses it at a line', async () => {
   const property = fc.property(fc.nat(WRITES.length), fc.nat(20), fc.string(), (at, length, inserted) => {
     let text: string;
     try {
@@ -105,5 +105,5 @@ it('imports a damaged file or refuses it at a line', () => {
     }
     return text.includes('server patroni1 patroni1:5432');
   });
-  expect(fc.check(property, { seed: 1, numRuns: 300 }).counterexample).toBeNull();
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

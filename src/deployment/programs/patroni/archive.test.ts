@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { twinOf } from '../../sources/testing/twin-of.js';
 
@@ -45,7 +45,7 @@ it('keeps archive_mode always', async () => {
 });
 
 it('writes nothing of any command into the stack file', async () => {
-  const property = fc.asyncProperty(fc.stringMatching(/^[a-z %/;&|'-]*$/), async (rest) => {
+  const property = fc.property(fc.stringMatching(/^[a-z %/;&|'-]*$/), async (rest) => {
     const command = `hunter ${rest}`;
     const quoted = JSON.stringify(command);
     const local = `recovery_conf: { restore_command: ${quoted} }, create_replica_methods: [x], x: { command: ${quoted} }`;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { findPostgresqlMajor } from '../../../core/packages.js';
 import { EnvironmentError } from '../../../core/errors.js';
@@ -35,11 +35,11 @@ it.each([
   expect(parseBinDir(path)).toBe(major);
 });
 
-it('the folders above an installation do not change its version', () => {
+it('the folders above an installation do not change its version', async () => {
   const property = fc.property(fc.string(), fc.integer({ min: 10, max: 29 }), (above, major) => {
     expect(parseBinDir(`${above}/pgsql-${major}/bin`)).toBe(String(major));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 const withBinDir = (major: string) =>

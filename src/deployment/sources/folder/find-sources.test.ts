@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { UsageError } from '../../../core/errors.js';
 import { importWithDefaults } from '../import-stack.js';
@@ -94,7 +94,7 @@ describe('a file is known by its content', () => {
     expect(what && ('why' in what ? what.why : what.kind)).toBe(why);
   });
 
-  it('whatever comments and empty lines it has', () => {
+  it('whatever comments and empty lines it has', async () => {
     const noise = fc.constantFrom('', '   ', '# listen a', '# scope: b', '#[pgbouncer]', '# ETCD_NAME=a');
     const kinds = fc.constantFrom(...KINDS.filter(([, text]) => !text?.startsWith('{')));
     const property = fc.property(kinds, fc.array(fc.tuple(fc.nat(), noise)), ([kind, text = ''], insertions) => {
@@ -102,7 +102,7 @@ describe('a file is known by its content', () => {
       for (const [at, line] of insertions) lines.splice(at % lines.length, 0, line);
       expect(recognise('a', lines.join('\n'))).toEqual({ kind });
     });
-    fc.assert(property, { seed: 88, numRuns: 300 });
+    await fc.assert(property, { seed: 88, numRuns: 300 });
   });
 
   it('beside a log of blank lines', { timeout: 5000 }, async () => {

@@ -1,5 +1,5 @@
 import { join, relative } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { composeVersionOfCommand } from '../../../infra/setup/compose-plugin.js';
 import { importStack } from '../import-stack.js';
@@ -81,7 +81,7 @@ describe.skipIf(!hasCompose)('the files of a folder', () => {
   });
 
   it('are each used or named, and asked about if they matter, whichever are added or removed', async () => {
-    const property = fc.asyncProperty(folders, async ({ base, names, pick }) => {
+    const property = fc.property(folders, async ({ base, names, pick }) => {
       for (const present of [names, names.toSpliced(pick % names.length, 1)]) {
         const { taken, left, asked, unused } = await account(treeOf(base, present));
         expect([...taken, ...left].toSorted()).toEqual([...Object.keys(base), ...present].toSorted());
@@ -93,7 +93,7 @@ describe.skipIf(!hasCompose)('the files of a folder', () => {
   }, 120_000);
 
   it('are all still read after an answer', async () => {
-    const property = fc.asyncProperty(folders, async ({ base, names, pick }) => {
+    const property = fc.property(folders, async ({ base, names, pick }) => {
       const tree = treeOf(base, names);
       const before = await account(tree);
       const node = 'patroni.yml' in base ? 'patroni.yml' : 'db1.yml';

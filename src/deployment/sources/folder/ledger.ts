@@ -1,6 +1,5 @@
 import { basename, resolve } from 'node:path';
 import type { Change } from '../../../cluster/topology/changes.js';
-import { grouped } from '../../../core/grouped.js';
 import { formatList } from '../../describe.js';
 import type { Doubt, FileList, Leave, TakenFile } from './file-list.js';
 
@@ -57,7 +56,7 @@ const MOST_NAMED = 3;
 
 /** Returns one line for each reason for which files are not used. */
 export function summarizeUnused(files: FileList['left']): string[] {
-  return [...grouped(files, ({ why }) => why)].map(([why, same]) => {
+  return [...Map.groupBy(files, ({ why }) => why)].map(([why, same]) => {
     const paths = same.map(({ path }) => path);
     const named =
       paths.length > MOST_NAMED + 1 ? [...paths.slice(0, MOST_NAMED), `${paths.length - MOST_NAMED} more`] : paths;

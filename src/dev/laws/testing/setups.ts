@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NumberRanges } from '../../../core/number-ranges.js';
 import type { HistoryEvent } from '../../../history/events.js';
 import { scenarioSchema } from '../../../scenario/file/schema.js';

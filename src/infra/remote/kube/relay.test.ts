@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { findProgram } from '../../../core/programs.js';
 import { frameOf, frameReader, pythonCommand, RELAY } from './relay.js';
 
-it('reads the same frames however the stream is cut', () => {
+it('reads the same frames however the stream is cut', async () => {
   const frames = fc.array(fc.tuple(fc.nat(), fc.uint8Array({ maxLength: 30 })));
   const property = fc.property(frames, fc.integer({ min: 1, max: 40 }), (sent, size) => {
     const stream = Buffer.concat(sent.map(([number, data]) => frameOf(number, Buffer.from(data))));
@@ -15,7 +15,7 @@ it('reads the same frames however the stream is cut', () => {
     for (let at = 0; at < stream.length; at += size) take(stream.subarray(at, at + size));
     expect(got).toEqual(sent);
   });
-  fc.assert(property, { seed: 67 });
+  await fc.assert(property, { seed: 67 });
 });
 
 it.runIf(findProgram('python3'))(

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { buildRequest, sendRequest, takeId, type Answer } from './request.js';
 import type { ServiceKeys } from './schema.js';
@@ -18,7 +18,7 @@ async function ask(listener: RequestListener, keys: ServiceKeys = {}, timeoutMs 
   return sendRequest(buildRequest(service, variables, 7), { ...options, signals: [] });
 }
 
-it('carries any value of a variable unchanged in the login, the query and JSON', () => {
+it('carries any value of a variable unchanged in the login, the query and JSON', async () => {
   const service = { url: 'http://me:${V}@${HOST}/{id}?v=${V}', body: { v: ['${V}', '$${V}', 'n{id}'] } };
   const property = fc.property(fc.oneof(fc.string(), fc.constantFrom('{id}', '${V}', '$&')), (V) => {
     const { url, body = '', method } = buildRequest(service, { V, HOST: 'localhost:81' }, 7);
@@ -26,17 +26,17 @@ it('carries any value of a variable unchanged in the login, the query and JSON',
     expect([decodeURIComponent(url.password), url.searchParams.get('v')]).toEqual([V, V]);
     expect(JSON.parse(body)).toEqual({ v: [V, '${V}', 'n7'] });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-it('carries any value of a variable unchanged in a form, and a variable that is whole fields', () => {
+it('carries any value of a variable unchanged in a form, and a variable that is whole fields', async () => {
   const service = { url: 'http://localhost/', body: 'token=${V}&${MORE}&n={id}' };
   const property = fc.property(fc.oneof(fc.string(), fc.constant('a+b&c')), (V) => {
     const { body = '', headers } = buildRequest(service, { V, MORE: 'a=1&b=2' }, 7);
     expect(Object.fromEntries(new URLSearchParams(body))).toEqual({ token: V, a: '1', b: '2', n: '7' });
     expect(headers['content-length']).toBe(String(Buffer.byteLength(body)));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it.each([

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pack } from 'tar-fs';
 import { describe, expect, it } from 'vitest';
 import { readCompose } from '../../../cluster/topology/compose-services.js';
@@ -56,7 +56,7 @@ describe('an ordinary script', () => {
 
   it('hides no need that follows it, and does not move its place', async () => {
     const lines = ORDINARY.filter((sql) => !sql.startsWith('DROP'));
-    const holds = fc.asyncProperty(fc.shuffledSubarray(lines), fc.nat(70_000), async (chosen, padding) => {
+    const holds = fc.property(fc.shuffledSubarray(lines), fc.nat(70_000), async (chosen, padding) => {
       const before = `${' '.repeat(padding)}${chosen.join('\n')}\n`;
       const [line] = linesOf(await needsOf(`${before}SELECT 'ä', uuidv7();`));
       expect(line).toContain(`shop.sql:${before.split('\n').length}:13: expected what PostgreSQL 17 can load`);
@@ -143,7 +143,7 @@ describe('an archive', () => {
 
   it('is read in any chunks, and left to pg_restore if it is damaged', async () => {
     const whole = await readArchiveToc(Readable.from([custom]));
-    const holds = fc.asyncProperty(fc.nat(custom.length - 1), fc.nat(255), async (at, byte) => {
+    const holds = fc.property(fc.nat(custom.length - 1), fc.nat(255), async (at, byte) => {
       expect(await readArchiveToc(Readable.from([custom.subarray(0, at), custom.subarray(at)]))).toEqual(whole);
       await readArchiveToc(Readable.from([Buffer.from(custom).fill(byte, at, at + 1)]));
     });

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { LogSource } from '../../../cluster/components/log-source.js';
 import type { Remote } from '../../../infra/remote/remote.js';
@@ -139,14 +139,14 @@ describe('a log file', () => {
     await soon(() => expect(seen.breaks).toContain(`cannot read ${folder}/none.log: no such file`));
   }, 60_000);
 
-  it('has the right times in any zone', () => {
+  it('has the right times in any zone', async () => {
     const times = [fc.integer({ min: -48, max: 56 }), fc.integer({ min: 0, max: 400_000 }), fc.constantFrom('.', ',')];
     const wallMs = Date.parse('2026-03-01T23:59:58.123Z');
     const property = (quarters: number, lateMs: number, comma: string) => {
       const local = new Date(wallMs + quarters * 900_000).toISOString().replace('T', ' ').replace('.', comma);
       expect(lineTimes()(`${local.slice(0, -1)} IST [1] LOG:  x`, wallMs + lateMs)).toBe(wallMs);
     };
-    fc.assert(fc.property(...(times as [never, never, never]), property), { seed: 1 });
+    await fc.assert(fc.property(...(times as [never, never, never]), property), { seed: 1 });
   });
 
   it('dates a line by its reading, as far as it has no stamp', () => {

@@ -12,7 +12,6 @@ import { defineCheck, fail, inconclusive, leaderUnread, pass, type Finding } fro
 import { isStuckUnderAnyLoad } from './rejoin.js';
 import { describeUnsynced } from '../../measure/writes/power-loss.js';
 import { listChangedParameters } from '../../measure/cluster/changed-parameters.js';
-import { grouped } from '../../../core/grouped.js';
 import { formatList } from '../../../core/words.js';
 
 const EXPECTED = 'all members: same rows, same timeline';
@@ -152,7 +151,7 @@ function unlikeLeader({ facts, ledger: { truth } }: Analysis): string[] {
 
 /** Names each reason once, with all nodes that have it. */
 function describeStuck(facts: Facts, nodes: readonly string[]): string {
-  const texts = [...grouped(nodes, (node) => lastingObstacleOf(facts, node)?.reason)].map(([reason, same]) =>
+  const texts = [...Map.groupBy(nodes, (node) => lastingObstacleOf(facts, node)?.reason)].map(([reason, same]) =>
     reason === undefined ? '' : ` ${same.length > 1 ? `Each of ${formatList(same)}` : same[0]} is stuck: ${reason}.`,
   );
   return texts.join('');

@@ -2,7 +2,6 @@ import { hazardOfLoss } from '../../measure/cluster/known-hazards.js';
 import { Comparison } from '../../../core/comparison.js';
 import type { EffectiveConfig, Write } from '../../../history/events.js';
 import type { Analysis } from '../../measure/analysis.js';
-import { grouped } from '../../../core/grouped.js';
 import { lsnBytes } from '../../../core/lsn.js';
 import { distinctNodes } from '../../measure/events/nodes.js';
 import { defineCheck, formatWhen, fail, inconclusive, judgeCount, leaderUnread, pass, type Finding } from '../check.js';
@@ -72,7 +71,7 @@ export const lostWrites = defineCheck({
 function judgeSpan(analysis: Analysis, rpo: Comparison): Finding {
   const { lost } = analysis.ledger;
   const { acks } = analysis.facts.allWrites;
-  const spansMs = [...grouped(lost, ({ route }) => route ?? '')].map(([name, own]) =>
+  const spansMs = [...Map.groupBy(lost, ({ route }) => route ?? '')].map(([name, own]) =>
     measureLossSpanMs(
       acks.filter(({ route }) => (route ?? '') === name),
       own,
@@ -233,7 +232,7 @@ function leaderOf({ timeline, node }: Write): string {
 
 /** The lost writes by the leader that acknowledged them: each failover may lose up to the bound. */
 function ofEachLeader(lost: readonly Write[]): Write[][] {
-  return [...grouped(lost, leaderOf).values()];
+  return [...Map.groupBy(lost, leaderOf).values()];
 }
 
 /**

@@ -1,5 +1,4 @@
 import { recordedDcs } from '../../../cluster/components/dcs-models.js';
-import { grouped } from '../../../core/grouped.js';
 import { lsnBytes } from '../../../core/lsn.js';
 import { formatBytes, formatDuration, plural } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
@@ -100,7 +99,9 @@ function hasStoppedReplay({ facts, atMs }: State, node: string): boolean {
 function describeNodes(state: State): Rows {
   const { facts, holder, use } = state;
   const nodes = holder && use === 'write' ? [holder] : facts.patroniNodes;
-  return [...grouped(nodes, (node) => describeNode(state, node))].map(([text, same]) => joinNames(same, 'nodes', text));
+  return [...Map.groupBy(nodes, (node) => describeNode(state, node))].map(([text, same]) =>
+    joinNames(same, 'nodes', text),
+  );
 }
 
 function describeNode(state: State, node: string): string {
@@ -154,7 +155,7 @@ function describeRouters(state: State): Rows {
   const describeView = (own: State['servers']): string => {
     const up = own.filter((one) => one.up).map(({ server, t }) => `${server} is UP${describeSince(t)}`);
     const down = own.filter((one) => !one.up && (use === 'read' || one.server === holder));
-    const checks = [...grouped(down, ({ detail }) => detail)].map(
+    const checks = [...Map.groupBy(down, ({ detail }) => detail)].map(
       ([detail, same]) => `${same.map(({ server }) => server).join(', ')}: ${detail}`,
     );
     const { rwCheck, roCheck } = facts.config?.haproxy ?? {};
@@ -162,10 +163,10 @@ function describeRouters(state: State): Rows {
     const asked = check && down.some(({ detail }) => detail.includes('L7')) ? ` for ${check}` : '';
     return [up.join('; ') || `no server is UP${asked}`, ...checks].join('; ');
   };
-  const views = grouped([...grouped(servers, ({ proxy }) => proxy)], ([, own]) => describeView(own));
+  const views = Map.groupBy([...Map.groupBy(servers, ({ proxy }) => proxy)], ([, own]) => describeView(own));
   const moves = facts.vipMoves.filter(({ t }) => t <= atMs);
-  const addresses = [...grouped(moves, ({ address }) => address).values()].map((own) => {
-    const last = [...grouped(own, ({ node }) => node).values()].flatMap((ofNode) => ofNode.at(-1) ?? []);
+  const addresses = [...Map.groupBy(moves, ({ address }) => address).values()].map((own) => {
+    const last = [...Map.groupBy(own, ({ node }) => node).values()].flatMap((ofNode) => ofNode.at(-1) ?? []);
     const arrival = own.findLast((move) => move.held && last.includes(move));
     return arrival ? `last taken by ${arrival.node}${describeSince(arrival.t)}` : 'on no host';
   });
@@ -197,7 +198,7 @@ function describeClients({ facts, use, failed, mostFailed, atMs }: State): strin
 }
 
 function describeFaults({ faults, facts: { steps }, atMs }: State): string {
-  const ofFaults = [...grouped(faults, ({ fault, operation }) => operation ?? fault)].map(([name, same]) => {
+  const ofFaults = [...Map.groupBy(faults, ({ fault, operation }) => operation ?? fault)].map(([name, same]) => {
     const nodes = formatList([...new Set(same.map(({ node }) => node))].sort());
     // The name of such a fault does not say what it did.
     const proof = same.length === 1 && name === 'process' ? (same[0]?.effective?.proof ?? '') : '';
@@ -206,11 +207,13 @@ function describeFaults({ faults, facts: { steps }, atMs }: State): string {
   const ofSteps = steps
     .filter(({ stage, isHealable, t }) => stage === 'began' && isHealable && t <= atMs)
     .filter(({ action }) => !steps.some((one) => one.action === action && (one.sinceMs ?? Infinity) <= atMs));
-  const clauses = [...grouped(ofSteps, ({ name, label }) => `${name} ${label}`).values()].flatMap(([step, ...same]) => {
-    if (!step) return [];
-    const label = step.label.length > LONGEST_PROOF ? `${step.label.slice(0, LONGEST_PROOF)}…` : step.label;
-    const nodes = formatList([step, ...same].flatMap(({ node }) => node ?? []));
-    return describeStep({ name: step.name, label, ...(nodes !== '' && { node: nodes }) });
-  });
+  const clauses = [...Map.groupBy(ofSteps, ({ name, label }) => `${name} ${label}`).values()].flatMap(
+    ([step, ...same]) => {
+      if (!step) return [];
+      const label = step.label.length > LONGEST_PROOF ? `${step.label.slice(0, LONGEST_PROOF)}…` : step.label;
+      const nodes = formatList([step, ...same].flatMap(({ node }) => node ?? []));
+      return describeStep({ name: step.name, label, ...(nodes !== '' && { node: nodes }) });
+    },
+  );
   return [...ofFaults, ...clauses].join('; ');
 }

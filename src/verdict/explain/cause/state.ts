@@ -1,7 +1,7 @@
 import { isDcs, watchesDcs } from '../../../cluster/components/dcs-models.js';
 import { majorityOf } from '../../../cluster/components/dcs.js';
 import { siteOf } from '../../../cluster/components/sites.js';
-import { findMostFrequent, grouped } from '../../../core/grouped.js';
+import { findMostFrequent } from '../../../core/most-frequent.js';
 import type { Interval } from '../../../core/interval.js';
 import type { ProxyServer, Read, Write } from '../../../history/events.js';
 import { fingerprintError } from '../../../history/log-error.js';
@@ -79,7 +79,7 @@ export function readState(moment: Moment): State {
     answer: findAnswer(facts, leader, atMs, outage),
     dcsDown: members.length - dcsDown.length < majorityOf(members.length) ? dcsDown : [],
     routersDown: routers.map(({ name }) => name).filter(isDown),
-    servers: [...grouped(changes, ({ proxy, server }) => `${proxy} ${server}`).values()]
+    servers: [...Map.groupBy(changes, ({ proxy, server }) => `${proxy} ${server}`).values()]
       .flatMap((own) => own.at(-1) ?? [])
       .filter(({ proxy }) => !isDown(proxy)),
     failed,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { NewEvent } from '../../../history/events.js';
 import { describeDeadCommands } from '../../report/dead-commands.js';
@@ -41,14 +41,14 @@ describe('a shape', () => {
     expect(findShape('Tue Jan  5 08:07:34 2027: Stopping')).toBe(findShape('Fri Oct 15 18:00:01 2027: Stopping'));
   });
 
-  it('is the same for any numbers, positions, addresses and members', () => {
+  it('is the same for any numbers, positions, addresses and members', async () => {
     const parts = fc.tuple(fc.nat(), fc.ipV4(), fc.constantFrom('patroni1', 'patroni3'));
     const holds = ([number, address, node]: [number, string, string]): void => {
       const lsn = `0/${number.toString(16).toUpperCase()}`;
       const message = `slot "${node}" at ${lsn} of ${address}:5432 took ${number / 1000}ms (PID ${number})`;
       expect(findShape(message)).toBe('slot "#" at # of # took # (PID #)');
     };
-    fc.assert(fc.property(parts, holds), { seed: 1 });
+    await fc.assert(fc.property(parts, holds), { seed: 1 });
   });
 
   it.each([

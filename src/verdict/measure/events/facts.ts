@@ -34,7 +34,6 @@ import type {
   Write,
 } from '../../../history/events.js';
 import { isOfLoad, type ExtraRoute } from '../../../history/route.js';
-import { grouped } from '../../../core/grouped.js';
 import { newClustersOf } from '../failover/new-clusters.js';
 import { filtered } from '../../../core/filtered.js';
 import { Streaks, type Streak } from '../writes/streaks.js';
@@ -252,7 +251,7 @@ export function indexFacts(history: readonly HistoryEvent[], fallbackLoad: Load)
     })),
     reads: hasExtraRoutes ? reads.filter(isOfLoad) : reads,
     probes,
-    probesByNode: grouped(probes, ({ target }) => target),
+    probesByNode: Map.groupBy(probes, ({ target }) => target),
     directWrites: before(kinds.of('direct-write')),
     leaderKeys: before(kinds.of('leader-key')),
     dcsKeys: before(kinds.of('dcs-key')),

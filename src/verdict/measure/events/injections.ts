@@ -4,7 +4,6 @@ import type { FailureMode } from '../../../history/failure-mode.js';
 import type { StepStage } from '../../../history/step-stage.js';
 import type { FaultStep, Scenario } from '../../../scenario/file/schema.js';
 import { isFault, isHealOf, singleSteps, type SingleStep } from '../../../scenario/file/steps.js';
-import { grouped } from '../../../core/grouped.js';
 import type { FaultSummary } from '../results.js';
 
 /** One injection of a fault, with the stages of it that were recorded. */
@@ -36,7 +35,7 @@ export interface Injection {
 /** Groups the stages by injection, in order of their beginning. */
 export function injectionsOf(stages: readonly FaultStage[], scenario: Scenario): Injection[] {
   const matcher = stepMatcher(scenario);
-  return [...grouped(stages, ({ injection }) => injection)].flatMap(([id, own]) => {
+  return [...Map.groupBy(stages, ({ injection }) => injection)].flatMap(([id, own]) => {
     const [first] = own;
     if (!first) return [];
     const find = (stage: FaultStage['stage']) => own.find((candidate) => candidate.stage === stage) ?? null;

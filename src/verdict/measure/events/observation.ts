@@ -5,7 +5,6 @@ import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Gap } from '../../../history/events.js';
 import { isProxyOf, routeOf } from '../../../history/route.js';
 import type { Facts } from './facts.js';
-import { grouped } from '../../../core/grouped.js';
 import { hits, hitsDcsLeader, type Injection } from './injections.js';
 import type { RejoinFacts } from '../rejoin/rejoin.js';
 import { explainsSilence, silencesOf } from './silences.js';
@@ -71,7 +70,10 @@ export function blindnessOf(
       toMs: t,
     }));
   const silences = silencesOf(facts, injections).map((silence) => ({ observer: 'probe', ...silence }));
-  const groups = grouped<string, Blind>([...gaps, ...silences], ({ observer, node }) => `${observer} ${node ?? ''}`);
+  const groups = Map.groupBy<string, Blind>(
+    [...gaps, ...silences],
+    ({ observer, node }) => `${observer} ${node ?? ''}`,
+  );
   const blind = [...groups.values()].flatMap((blinds) => {
     const [first] = blinds;
     const totalMs = blinds.reduce((sum, blind) => sum + overlapMs(blind, window), 0);

@@ -1,5 +1,4 @@
 import type { StepStage } from '../../../history/step-stage.js';
-import { grouped } from '../../../core/grouped.js';
 
 /** What run.json says about a step that is no fault, on one node. */
 export interface StepSummary extends Pick<StepStage, 'name' | 'label' | 'node' | 'effect' | 'problem' | 'diedEarly'> {
@@ -15,25 +14,27 @@ export interface StepSummary extends Pick<StepStage, 'name' | 'label' | 'node' |
 
 /** In the order of their beginning; nothing for a run without such steps. */
 export function stepsIn(stages: readonly StepStage[]): { steps?: StepSummary[] } {
-  const steps = [...grouped(stages, ({ action }) => action).values()].flatMap(([began, ...later]): StepSummary[] => {
-    if (!began) return [];
-    const { name, label, node, effect, t } = began;
-    const ended = later.find(({ stage }) => stage === 'ended');
-    return [
-      {
-        name,
-        label,
-        ...(node === undefined ? {} : { node }),
-        effect,
-        beganAtMs: t,
-        endedAtMs: ended?.t ?? null,
-        outcome: ended?.outcome ?? null,
-        ...(ended?.problem && { problem: ended.problem }),
-        ...(ended?.diedEarly && { diedEarly: true }),
-        undone: later.find(({ stage }) => stage === 'undone')?.outcome ?? null,
-        missed: later.find(({ missed }) => missed !== undefined)?.missed ?? null,
-      },
-    ];
-  });
+  const steps = [...Map.groupBy(stages, ({ action }) => action).values()].flatMap(
+    ([began, ...later]): StepSummary[] => {
+      if (!began) return [];
+      const { name, label, node, effect, t } = began;
+      const ended = later.find(({ stage }) => stage === 'ended');
+      return [
+        {
+          name,
+          label,
+          ...(node === undefined ? {} : { node }),
+          effect,
+          beganAtMs: t,
+          endedAtMs: ended?.t ?? null,
+          outcome: ended?.outcome ?? null,
+          ...(ended?.problem && { problem: ended.problem }),
+          ...(ended?.diedEarly && { diedEarly: true }),
+          undone: later.find(({ stage }) => stage === 'undone')?.outcome ?? null,
+          missed: later.find(({ missed }) => missed !== undefined)?.missed ?? null,
+        },
+      ];
+    },
+  );
   return steps.length === 0 ? {} : { steps };
 }

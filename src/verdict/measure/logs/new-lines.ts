@@ -1,7 +1,7 @@
 import { USUAL_SHAPES } from '../../../cluster/components/usual-shapes.js';
 import { fingerprintDecision } from '../../../history/decision.js';
 import type { Facts } from '../events/facts.js';
-import { findMostFrequent, grouped } from '../../../core/grouped.js';
+import { findMostFrequent } from '../../../core/most-frequent.js';
 import { durationOf, type Interval } from '../../../core/interval.js';
 import { listLogged, mergeRepeats, type Logged } from './quotes.js';
 
@@ -59,7 +59,7 @@ export function listNewLines(facts: Facts, { fromMs, toMs }: Interval): NewLine[
   const fresh = all.filter(
     (one) => one.fromMs >= fromMs && one.fromMs <= toMs && !steady.has(one.shape) && !/^\[\w+\]$/.test(one.message),
   );
-  return [...grouped(fresh, ({ node, shape }) => `${node} ${shape}`).values()].map((same) => {
+  return [...Map.groupBy(fresh, ({ node, shape }) => `${node} ${shape}`).values()].map((same) => {
     const repeats = listRepeats(same);
     const line = repeats.reduce(mergeRepeats);
     return { ...line, timesMs: repeats.map(({ fromMs: ms }) => ms), ...rateRarity(line, ofStart) };

@@ -2,7 +2,6 @@ import { fingerprintDecision, type Decision } from '../../../history/decision.js
 import { fingerprintError, type LogError } from '../../../history/log-error.js';
 import type { LogMessage } from '../../../history/log-message.js';
 import type { Facts } from '../events/facts.js';
-import { grouped } from '../../../core/grouped.js';
 import { twoAttemptsMs } from '../rejoin/stuck-node.js';
 import type { Interval } from '../../../core/interval.js';
 import { createShaper } from './shapes.js';
@@ -71,7 +70,7 @@ export function omitOrigin({ node: _node, shape: _shape, ...quote }: Logged): Qu
  * pause of more than two attempts.
  */
 export function foldLoops(quotes: readonly Quote[], facts: Facts): Quote[] {
-  const repeats = grouped(quotes, ({ message }) => fingerprintDecision(message));
+  const repeats = Map.groupBy(quotes, ({ message }) => fingerprintDecision(message));
   const folded: Quote[] = [];
   const open = new Map<string, number>();
   for (const quote of quotes) {

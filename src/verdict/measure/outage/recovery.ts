@@ -1,7 +1,6 @@
 import type { StatementError } from '../../../history/client.js';
 import { fingerprintError } from '../../../history/log-error.js';
 import { CLIENT_LOAD } from '../../../scenario/clients/drivers.js';
-import { grouped } from '../../../core/grouped.js';
 import { lowerBound } from '../../../core/sorted.js';
 import type { Interval } from '../../../core/interval.js';
 import { measureEarlierOutageMs } from './earlier-outage.js';
@@ -207,7 +206,9 @@ function findUsualErrors(requests: readonly TimedRequest[], earlier: readonly Ti
 function listRefusals(watch: Watch, sinceMs: number): StatementError[] {
   const recent = watch.statementErrors.filter(({ t }) => t >= sinceMs && t < watch.endMs - LOG_DELAY_MS);
   const others = omitUsualErrors(recent, watch).filter((error) => !isReadOnly(error));
-  const repeated = [...grouped(others, identifyError).values()].filter((same) => countRepeats(same) >= REPEATED_ERRORS);
+  const repeated = [...Map.groupBy(others, identifyError).values()].filter(
+    (same) => countRepeats(same) >= REPEATED_ERRORS,
+  );
   return [...recent.filter(isReadOnly), ...repeated.flat()];
 }
 
@@ -215,7 +216,7 @@ function listRefusals(watch: Watch, sinceMs: number): StatementError[] {
 function findNewRefusals(watch: Watch, sinceMs: number): StatementError[] {
   const refusals = omitUsualErrors(listRefusals(watch, sinceMs), watch);
   if (refusals.some(isReadOnly)) return refusals.filter(isReadOnly);
-  return [...grouped(refusals, identifyError).values()][0] ?? [];
+  return [...Map.groupBy(refusals, identifyError).values()][0] ?? [];
 }
 
 function omitUsualErrors(errors: readonly StatementError[], { statementErrors, faultMs }: Watch): StatementError[] {

@@ -8,7 +8,6 @@ import { configOn, isProxyOf, routeOf } from '../../../history/route.js';
 import type { Analysis } from '../analysis.js';
 import { formatList } from '../../../core/words.js';
 import type { Facts } from '../events/facts.js';
-import { grouped } from '../../../core/grouped.js';
 import { STRANDED, strandedAtMs } from '../routes/stranded.js';
 import { findFreeingHeal, findJudgedEnd } from './endless.js';
 import { recordWait, type OutageRecord } from './record.js';
@@ -154,7 +153,7 @@ export function unansweredOf(analysis: Analysis): Unanswered | null {
     some.some(({ freeze }) => freeze) && some.every(({ freeze, isStranded }) => freeze ?? isStranded)
       ? { bug: FROZEN_CONNECTIONS.id }
       : {};
-  const places = [...grouped(hangs, ({ where }) => where)].map(([where, some]) => ({
+  const places = [...Map.groupBy(hangs, ({ where }) => where)].map(([where, some]) => ({
     route: some[0]?.route ?? '',
     where,
     hung: some.length,

@@ -3,7 +3,6 @@ import { fingerprintError, type LogError } from '../../../history/log-error.js';
 import type { Analysis } from '../analysis.js';
 import { LACKS_PRIMARY, listNewLines, RARE } from '../logs/new-lines.js';
 import type { Facts } from '../events/facts.js';
-import { grouped } from '../../../core/grouped.js';
 import { hits } from '../events/injections.js';
 import { isPrimary } from '../failover/leader.js';
 import { findUnpromoted, missedPromotion } from '../failover/promotion.js';
@@ -126,7 +125,7 @@ function collectRoutine(facts: Facts, failures: readonly Failure[]): Set<string>
 /** The errors of a node since the first fault, by fingerprint. */
 function groupErrors({ logErrors, firstFaultMs }: Facts, node: string): ReadonlyMap<string, LogError[]> {
   const own = logErrors.filter((error) => error.node === node && !error.isWarning && error.t >= (firstFaultMs ?? 0));
-  return grouped(own, ({ message }) => fingerprintError(message));
+  return Map.groupBy(own, ({ message }) => fingerprintError(message));
 }
 
 function chooseError(facts: Facts, failure: Failure, routine: ReadonlySet<string>): NodeError | undefined {

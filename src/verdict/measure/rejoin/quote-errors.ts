@@ -1,5 +1,4 @@
 import { fingerprintError } from '../../../history/log-error.js';
-import { grouped } from '../../../core/grouped.js';
 import type { NodeError } from './node-errors.js';
 
 const FAILURES = { stream: 'does not stream', lead: 'did not serve as the primary' } as const;
@@ -14,7 +13,7 @@ export function isQuotable({ program, message }: NodeError): boolean {
 /** Quotes each error once, with its count and place on each node. */
 export function quoteErrors(errors: readonly NodeError[]): string[] {
   const quoted = errors.filter(isQuotable);
-  return [...grouped(quoted, ({ message }) => fingerprintError(message)).values()].flatMap((same) =>
+  return [...Map.groupBy(quoted, ({ message }) => fingerprintError(message)).values()].flatMap((same) =>
     same.map(({ node, failedTo, cannotStart, precededBy, message, count, file, line, source }, index) => {
       const times = count === 1 ? 'once' : `${count} times`;
       const place = `${file}:${line}${source === undefined ? '' : `, from ${source}`}`;

@@ -1,6 +1,5 @@
 import { readRecoveryLine, type RecoveryLog } from '../../../history/data.js';
 import type { Facts } from '../events/facts.js';
-import { grouped } from '../../../core/grouped.js';
 import { lsnBytes } from '../../../core/lsn.js';
 import { MB } from '../../../core/size.js';
 import type { RecoveryWork } from '../../model/recovery-work.js';
@@ -11,7 +10,7 @@ const PAGE_BYTES = 8192;
 export function recoveryWorkOf(facts: Facts): RecoveryWork[] {
   if (facts.databases.length === 0) return [];
   const lines = facts.recoveryLogs.filter(({ t }) => t >= (facts.firstFaultMs ?? Infinity));
-  const byNode = [...grouped(lines, ({ node }) => node).values()];
+  const byNode = [...Map.groupBy(lines, ({ node }) => node).values()];
   return byNode.flatMap((own) => [...replaysOf(own, facts), ...checkpointsOf(own), ...copiesOf(own)]).sort(byStart);
 }
 

@@ -4,7 +4,6 @@ import type { ClientEnd, ClientStart, ClientWrite } from '../../../history/clien
 import type { Analysis } from '../analysis.js';
 import { formatList } from '../../../core/words.js';
 import { phaseStart } from '../events/facts.js';
-import { grouped } from '../../../core/grouped.js';
 import { groupByFailure } from '../outage/downtime.js';
 import {
   assessRecovery,
@@ -196,7 +195,7 @@ type Failures = Pick<ClientOutcome, 'errors' | 'usualError' | 'longestHangMs' | 
 function failuresOf(all: readonly ClientRequest[], { fromMs, toMs }: Interval): Failures {
   const writes = all.filter(({ t, startMs }) => t >= fromMs && (t <= toMs || toMs - startMs >= HUNG_MS));
   const errors = writes.filter(({ outcome }) => outcome === 'rejected' || outcome === 'indeterminate');
-  const kinds = grouped(errors, ({ code, message = '' }) => `${code} ${message.replace(/\d+/g, '')}`);
+  const kinds = Map.groupBy(errors, ({ code, message = '' }) => `${code} ${message.replace(/\d+/g, '')}`);
   const [usual] = [...kinds.values()].sort((a, b) => b.length - a.length)[0] ?? [];
   const hang = longest(
     writes.map(({ t, startMs, outcome }) => ({

@@ -1,5 +1,4 @@
 import type { StatementError } from '../../../history/client.js';
-import { grouped } from '../../../core/grouped.js';
 import { lowerBound } from '../../../core/sorted.js';
 import type { Interval } from '../../../core/interval.js';
 import { TIMEOUT } from '../outage/outage.js';
@@ -43,7 +42,7 @@ export function attributeErrors(
     const found: ServiceErrors = { own: [], shared: [] };
     return { name, answered, longestMs, found };
   });
-  for (const repeats of grouped(errors, identifyError).values()) {
+  for (const repeats of Map.groupBy(errors, identifyError).values()) {
     if (hasOtherPrograms && repeats.some(({ t }) => t <= faultMs)) continue;
     const evidence = services.map((service) => repeats.map((error) => weighEvidence(error, service)));
     for (const [index, error] of repeats.entries()) {

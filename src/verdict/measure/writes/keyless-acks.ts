@@ -1,6 +1,5 @@
 import { watchesDcs } from '../../../cluster/components/dcs-models.js';
 import type { Facts } from '../events/facts.js';
-import { grouped } from '../../../core/grouped.js';
 import { lowerBound } from '../../../core/sorted.js';
 import { holderAt, mayHaveHeldTheKey } from '../failover/leader.js';
 import type { Interval } from '../../../core/interval.js';
@@ -64,7 +63,7 @@ function listPromotionsWithoutKey(
   acks: readonly TimelineAck[],
 ): [TimelineAck, ...TimelineAck[]][] {
   const asReplica = (facts.probesByNode.get(node) ?? []).filter(({ inRecovery }) => inRecovery === true);
-  const byLastProbe = grouped(acks, (ack) => asReplica[lowerBound(asReplica, ({ t }) => t > ack.t) - 1]);
+  const byLastProbe = Map.groupBy(acks, (ack) => asReplica[lowerBound(asReplica, ({ t }) => t > ack.t) - 1]);
   return [...byLastProbe].flatMap(([probe, [first, ...later]]) => {
     if (!probe || !first) return [];
     // The watch may see a change of the key only after the first write of its new holder.

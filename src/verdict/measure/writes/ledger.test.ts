@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { indexFacts } from '../events/facts.js';
 import { ledgerOf, WriterLedger } from './ledger.js';
@@ -8,11 +8,11 @@ import { history } from '../../judge/testing/history.js';
 const LOAD = { writesPerSecond: 100, readsPerSecond: 50 };
 
 describe('the rows of a final read', () => {
-  it('answer as a set would', () => {
+  it('answer as a set would', async () => {
     const run = fc
       .tuple(fc.integer({ min: 1, max: 60 }), fc.integer({ min: 0, max: 8 }))
       .map(([from, length]) => [from, from + length] as [number, number]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(run, { maxLength: 8 }), (runs) => {
         const set = new Set(
           runs.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, index) => from + index)),

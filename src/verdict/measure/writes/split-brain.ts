@@ -6,7 +6,6 @@ import { byCluster } from '../failover/new-clusters.js';
 import { distinctNodes } from '../events/nodes.js';
 import { lowerBound, mergeSorted } from '../../../core/sorted.js';
 import { totalOf, type Interval } from '../../../core/interval.js';
-import { grouped } from '../../../core/grouped.js';
 import { findKeylessAcks, type KeylessAcks } from './keyless-acks.js';
 
 /** An acknowledgement whose timeline is known. */
@@ -56,7 +55,7 @@ export function splitBrainOf(facts: Facts): SplitBrain {
   const acks = listOperations().filter(isTimelineAck);
   const { keyless, provoked } = findKeylessAcks(
     facts,
-    grouped(acks, (ack) => acknowledgedBy(ack) ?? ''),
+    Map.groupBy(acks, (ack) => acknowledgedBy(ack) ?? ''),
   );
   const others = acks.filter((ack) => !provoked.has(ack));
   const all = keyless.size + provoked.size === 0 ? byTimeline : staleAmong(others, { keyless });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { markup } from '../html/escape.js';
 import { oneLine } from '../terminal/text.js';
@@ -33,7 +33,7 @@ const decoded = (text: string) =>
   text.replace(/&(#?\w+);/g, (_all, name: string) => NAMED[name] ?? String.fromCharCode(Number(name.slice(1))));
 
 describe("a user's text", () => {
-  it('adds no element and no attribute to HTML, and reads the same', () => {
+  it('adds no element and no attribute to HTML, and reads the same', async () => {
     const html = (text: string) => {
       const page = documentOf(text);
       return toHtml({ ...page, blocks: [page.blocks, { code: [text] }, { text, href: text }] });
@@ -42,24 +42,24 @@ describe("a user's text", () => {
       html(text)
         .replace(/="[^"<>]*"/g, '')
         .match(/<[^>]*>/g);
-    forAll((text) => {
+    await forAll((text) => {
       expect(tags(text)).toEqual(tags('x'));
       expect(decoded(/<h1>(.*)<\/h1>/s.exec(html(text))?.[1] ?? '').trim()).toBe(oneLine(text));
     });
   });
 
-  it('adds no line, cell, emphasis, link or element to Markdown', () => {
+  it('adds no line, cell, emphasis, link or element to Markdown', async () => {
     const syntax = (text: string) =>
       toMarkdown(documentOf(text))
         .replace(QUOTED_MENTION, '')
         .replace(/[^\n|*~`[\]<>\\]/g, '');
-    forAll((text) => {
+    await forAll((text) => {
       expect(syntax(text)).toBe(syntax('x'));
     });
   });
 
-  it('begins no heading, list or rule in Markdown, mentions nobody, and reads the same', () => {
-    forAll((text) => {
+  it('begins no heading, list or rule in Markdown, mentions nobody, and reads the same', async () => {
+    await forAll((text) => {
       const paragraph = blocksToMarkdown(text, 1);
       expect(paragraph).not.toMatch(/^(#+|[-+]|\d+[.)])( |$)|^--|^ |(^|[ ;])_|_( |$)/);
       expect(paragraph.replace(QUOTED_MENTION, ' ')).not.toMatch(/(?<![a-z\d])@\w/i);
@@ -72,8 +72,8 @@ describe("a user's text", () => {
     expect(blocksToMarkdown('Restart patroni@17-main.service.', 1)).toBe('Restart patroni@17-main.service.');
   });
 
-  it('ends neither a fence, nor a code span, nor a link', () => {
-    forAll((text) => {
+  it('ends neither a fence, nor a code span, nor a link', async () => {
+    await forAll((text) => {
       const [fence = '', line, end, ...more] = blocksToMarkdown({ code: [text] }, 1).split('\n');
       expect([end, more, line?.includes(fence)]).toEqual([fence, [], false]);
       expect(blocksToMarkdown({ text, style: 'code' }, 1).replace(QUOTED_MENTION, '$1')).toMatch(
@@ -83,8 +83,8 @@ describe("a user's text", () => {
     });
   });
 
-  it('has no control character on a terminal, and fits it', () => {
-    forAll((text) => {
+  it('has no control character on a terminal, and fits it', async () => {
+    await forAll((text) => {
       for (const line of toLines(documentOf(text).blocks, { width: 200, color: false }))
         expect(line).toMatch(/^\P{Cc}{0,200}$/u);
     });

@@ -1,4 +1,3 @@
-import { grouped } from '../../../core/grouped.js';
 import { MB } from '../../../core/size.js';
 import { formatBytes } from '../../../core/units.js';
 import { findCheck } from '../../checks/index.js';
@@ -30,7 +29,7 @@ export function nameTestLoad(row: Measurement): Measurement {
 export function listDataRows({ data, dataOptions, checks }: RunResult): Measurement[] {
   if (!data || dataOptions === undefined) return [];
   const { databaseBytes, background, work, amcheck = [] } = data;
-  const steps = [...grouped(work.filter(isSubstantial), ({ kind }) => kind)].flatMap(([kind, all]) => {
+  const steps = [...Map.groupBy(work.filter(isSubstantial), ({ kind }) => kind)].flatMap(([kind, all]) => {
     const longest = pickLongest(all);
     const among = all.length > 1 ? `; the longest of ${all.length}` : '';
     return longest ? { name: WORK_LABELS[kind], text: `${formatWork(longest)}, on ${longest.node}${among}` } : [];

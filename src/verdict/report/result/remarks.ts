@@ -1,5 +1,4 @@
 import { modelOf } from '../../../cluster/components/router-models.js';
-import { grouped } from '../../../core/grouped.js';
 import { plural } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
 import { ADDED_ROUTE, hasAddedProxy } from '../../../scenario/file/added-proxy.js';
@@ -50,7 +49,7 @@ export function listRemarks(result: RunResult): Remark[] {
 export function drawRemarks(remarks: readonly Remark[], context: ResultContext): Row[] {
   const { room = FULL_ROOM, isWhole } = context;
   const risks = remarks.filter(({ risk }) => risk);
-  const plain = grouped(
+  const plain = Map.groupBy(
     remarks.filter(({ risk }) => !risk),
     ({ name }) => name,
   );

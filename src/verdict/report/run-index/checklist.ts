@@ -1,6 +1,5 @@
 import { describeStep } from '../../../history/step-stage.js';
 import { describeFault } from '../../measure/describe-fault.js';
-import { grouped } from '../../../core/grouped.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { duration } from '../format.js';
 import { lostCell, outageCell, rejoinCell, staleCell, type Cell } from './cells.js';
@@ -46,7 +45,7 @@ const MOST_ACTIONS = 4;
 /** The faults that took effect and the other steps, in their order: "kill on etcd1, etcd2, healed after 30.1 s". */
 export function describeActions({ faults, steps = [] }: RunResult): string {
   const effective = faults.filter(({ effectiveAtMs, beside }) => effectiveAtMs !== null && beside === undefined);
-  const kinds = grouped(effective, (fault) => `${describeFault(fault)} ${fault.target}`);
+  const kinds = Map.groupBy(effective, (fault) => `${describeFault(fault)} ${fault.target}`);
   const ofFaults = [...kinds.values()].flatMap((same) => {
     const [first] = same;
     if (!first) return [];

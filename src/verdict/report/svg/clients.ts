@@ -1,6 +1,5 @@
 import type { ClientOutcome } from '../../measure/routes/clients.js';
 import type { HistoryEvent } from '../../../history/events.js';
-import { grouped } from '../../../core/grouped.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { duration, moment } from '../format.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
@@ -15,7 +14,7 @@ import { findClientEnd } from '../../explain/outage-end.js';
 /** Every client on one axis, for all the time that they were watched: outages, failed requests and lost writes. */
 export function clientsPicture(result: RunResult, events: readonly HistoryEvent[]): Markup {
   const { clients = [], faults } = result;
-  const writes = grouped(
+  const writes = Map.groupBy(
     events.filter((event) => event.kind === 'client-write'),
     ({ client }) => client,
   );

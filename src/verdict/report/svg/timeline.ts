@@ -1,5 +1,4 @@
 import type { HistoryEvent } from '../../../history/events.js';
-import { grouped } from '../../../core/grouped.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { laneRow } from '../html/parts.js';
@@ -118,7 +117,7 @@ function milestoneFlags(result: RunResult, axis: Axis): Markup[] {
     const x = flag[0]?.x ?? 0;
     // Alternating heights keep neighbours from overlapping on a narrow screen.
     low = index > 0 && x - (flags[index - 1]?.[0]?.x ?? 0) < STAGGER_ROOM ? !low : false;
-    const label = [...grouped(flag, ({ failover }) => failover).values()].map(flagLabel).join(', ');
+    const label = [...Map.groupBy(flag, ({ failover }) => failover).values()].map(flagLabel).join(', ');
     const title = flag.map(({ name, atMs }) => `${name} ${MILESTONE_LABELS[name]}, ${moment(atMs)}`).join('; ');
     const y = low ? 27 : 13;
     return markup`<g class="flag"><title>${title}</title><line x1="${x}%" x2="${x}%" y1="${y + 4}"

@@ -1,6 +1,5 @@
 import { programTitle } from '../../../cluster/components/process-models.js';
 import type { VersionStamp } from '../../../core/harness-version.js';
-import { grouped } from '../../../core/grouped.js';
 import type { RunResult } from '../../explain/run-result.js';
 import type { Verdict } from '../../checks/result.js';
 import {
@@ -81,7 +80,7 @@ export function listSeries(campaigns: readonly FoundCampaign[]): Series[] {
   const all = [...distinct.values()]
     .toSorted((a, b) => Date.parse(a.campaign.startedAt) - Date.parse(b.campaign.startedAt))
     .flatMap((found) => found.campaign.configurations.map((measured) => ({ ...found, ...measured })));
-  return [...grouped(all, ({ campaign, name }) => `${campaign.scenario}\n${name}`)]
+  return [...Map.groupBy(all, ({ campaign, name }) => `${campaign.scenario}\n${name}`)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, same]) => {
       const points = addSteps(addChanges(same));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { linesOf, statementsOf } from '../../../../cluster/components/keepalived/statements.js';
 import { commandOf, onlyReports, readCheck } from './read-script.js';
@@ -100,9 +100,9 @@ it('tells a script that only reports from one that acts', () => {
   expect([reports('echo "$(date) $2" | mail -s x root'), reports('hcloud floating-ip assign')]).toEqual([true, false]);
 });
 
-it('gives a check or nothing for any text', () => {
+it('gives a check or nothing for any text', async () => {
   const words = `if then fi ( ) { } ; | && " ' \` $( $x x=1 [ ] [[ ]] exit 1 pidof haproxy grep -q > \n case in esac ;; exec \\`;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...words.split(' '))), (some) => {
       expect(inFile(some.join(' '))?.asks.length ?? 0).toBeLessThan(2);
     }),

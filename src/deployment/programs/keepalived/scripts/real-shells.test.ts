@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { passes, type Answer } from '../../../../cluster/components/keepalived/check.js';
 import { readCheck } from './read-script.js';
@@ -85,7 +85,7 @@ function generate(depth: number): fc.Arbitrary<string> {
 const OPTIONS = fc.constantFrom('', '', 'set -e', 'set -eu', 'set -o pipefail');
 const SCRIPTS = [
   ...COMMANDS.map((command) => ['', command]),
-  ...fc.sample(fc.tuple(OPTIONS, generate(2), generate(1)), { seed: 98, numRuns: 300 }),
+  ...(await fc.sample(fc.tuple(OPTIONS, generate(2), generate(1)), { seed: 98, numRuns: 300 })),
 ].map((lines) => ['c=200', ...lines].join('\n'));
 
 it.for([

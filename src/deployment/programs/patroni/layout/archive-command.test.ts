@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readArchiveCommand } from './archive-command.js';
 
@@ -27,9 +27,9 @@ it.each([
   expect([alternatives.map((one) => one.join()).join(' | '), fatalHosts.join()]).toEqual([hosts, fatal]);
 });
 
-it('takes any command with a guard at its end as not fatal', () => {
+it('takes any command with a guard at its end as not fatal', async () => {
   const word = fc.constantFrom('ssh', 'scp', 'rsync', 'db1', 'db1:/a', '-p', '"a b"', '|', '||', '&&', ';', '(', ')');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word), (words) => {
       expect(readArchiveCommand(`${words.join(' ')} || exit 1`).fatalHosts).toEqual([]);
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { admitsSame } from './same-hba.js';
 
@@ -20,7 +20,7 @@ it.each([
   expect([admitsSame(one, other), admitsSame(other, one)]).toEqual([isSame, isSame]);
 });
 
-it('calls no lists the same that treat a connection differently', () => {
+it('calls no lists the same that treat a connection differently', async () => {
   const networks: Record<string, number[]> = { '10.0.0.0/8': [0, 1, 2], '10.0.0.0/16': [0], '10.1.0.0/16': [1] };
   const line = fc.tuple(
     fc.constantFrom('all', 'shop', 'replication'),
@@ -46,7 +46,7 @@ it('calls no lists the same that treat a connection differently', () => {
   const pairs = fc
     .array(line, { maxLength: 5 })
     .chain((lines) => fc.tuple(fc.shuffledSubarray(lines), fc.shuffledSubarray(lines, { minLength: lines.length })));
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, ([one, other]) => {
       expect(admitsSame(print(one), print(one))).toBe(true);
       expect(admitsSame(print(one), print(other)) && decide(one).join() !== decide(other).join()).toBe(false);
