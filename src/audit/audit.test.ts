@@ -127,7 +127,15 @@ describe('a fix for an outage beyond the objective', () => {
 
   it('is not recommended where it does graver harm', async () => {
     const after = { downMs: 5000, lost: 3 };
-    const page = await audit('postgresql-crashes', { rtoMs: 45_000, rpoMs: 0 }, { downMs: 60_000 }, { after });
+    const ofLeader = { unc: 0, src: 'test', node: 'patroni1' };
+    const spoil: Shown['spoil'] = (history) =>
+      history
+        .add({ kind: 'database', t: 5000, ...ofLeader, bytes: 2 ** 30, redoLsn: '0/1000000', maxWalSize: '1GB' })
+        .add({ kind: 'recovery-log', t: 8000, ...ofLeader, line: 'database system was interrupted' })
+        .add({ kind: 'recovery-log', t: 9000, ...ofLeader, line: 'redo starts at 0/1000000' })
+        .add({ kind: 'recovery-log', t: 60_000, ...ofLeader, line: 'redo done at 0/41000000' })
+        .add({ kind: 'recovery-log', t: 61_000, ...ofLeader, line: 'database system is ready to accept connections' });
+    const page = await audit('postgresql-crashes', { rtoMs: 45_000, rpoMs: 0 }, { downMs: 60_000, spoil }, { after });
     expect(page.findings[0]?.cause?.fix).toMatchObject({
       status: 'no-help',
       cost: expect.stringContaining('3 writes') as string,

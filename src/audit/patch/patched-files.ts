@@ -131,9 +131,9 @@ export class PatchedFiles {
     while (!holdsAll(directory)) directory = dirname(directory);
     const parts = changed.map(({ path, before, after }) => {
       const name = relative(directory, path);
-      // `patch` takes a name with a space only before a tab.
-      const header = name.includes(' ') ? '' : undefined;
-      const patch = structuredPatch(`a/${name}`, `b/${name}`, before, after, header, header, {
+      // `patch` takes a name with a space only before a tab, which `diff` writes only before a remark.
+      const remarks = name.includes(' ') ? ['before', 'after'] : [];
+      const patch = structuredPatch(`a/${name}`, `b/${name}`, before, after, remarks[0], remarks[1], {
         context: 0,
       });
       const own = this.files.get(path)?.bytes.toString('latin1').split('\n') ?? [];

@@ -123,7 +123,7 @@ function writePatch(files: readonly TwinFile[], directory: string, isShared: boo
   const patchPath = join(directory, RUNBOOK_PATCH);
   for (const { path, before } of changed) writeFileSync(path, before);
   const parts = changed.map(({ name, before, after }) =>
-    createTwoFilesPatch(`a/${name}`, `b/${name}`, before, after, '', '', { context: 0 }),
+    createTwoFilesPatch(`a/${name}`, `b/${name}`, before, after, 'before', 'after', { context: 0 }),
   );
   writeFileSync(patchPath, parts.join(''));
   return {
