@@ -54,7 +54,7 @@ describe('npm pack', () => {
     expect(version.stdout.trim(), version.stderr).toBe(manifest.version);
     const list = await inFolder('npx', '--no-install', 'patroni-chaos', 'list');
     expect(list.stdout, list.stderr).toContain('leader-kill');
-    const scenario = join('node_modules', 'patroni-chaos', 'scenarios', 'leader-kill.yaml');
+    const scenario = join('node_modules', 'patroni-chaos', 'scenarios', 'leader', 'leader-kill.yaml');
     const validate = await inFolder('npx', '--no-install', 'patroni-chaos', 'validate', scenario);
     expect(validate.exitCode, validate.stderr).toBe(0);
   });
