@@ -43,7 +43,9 @@ export function describeOtherSource(text: string): string | undefined {
 
 type Kind = [sign: RegExp, kind: string, hint?: string];
 
-const COMPOSE = /^services:/m;
+const COMPOSE = /^services:(?=[^]*\b(image|build|extends)["']? *:)/m;
+/** An override of Compose, or the file of a hosting service. */
+const SERVICES = /^services:/m;
 
 const OF_KUBERNETES: readonly Kind[] = [
   [group('acid\\.zalan\\.do'), "a Kubernetes manifest of Zalando's operator (kind postgresql)", fromPod('postgres')],
@@ -80,6 +82,11 @@ const KINDS: readonly Kind[] = [
     'a Compose file',
     'Give it without an option, or name its folder. Or give the URL of a running Patroni, or read hosts with --ssh HOSTS.',
   ],
+  [
+    SERVICES,
+    'a list of services without an image or a build',
+    'If it overrides a Compose file, name its folder. Or read hosts with --ssh HOSTS.',
+  ],
   [/^- (hosts|import_playbook|block|ansible\.[\w.]+):/m, 'an Ansible playbook'],
   // Below a key, any list may have names.
   [/^([ \t]*(#.*|---.*)?\r?\n)*- name:/, 'an Ansible playbook'],
@@ -103,18 +110,29 @@ export function foreignKindOf(
 ): { kind: string; hint: string; runsIn: 'pods' | 'containers' | undefined } | undefined {
   const row = KINDS.find((one) => !OTHER_SOURCES.some((other) => other === one) && one[0].test(text));
   if (!row) return undefined;
-  const runsIn = OF_KUBERNETES.includes(row) ? 'pods' : row[0] === COMPOSE ? 'containers' : undefined;
+  const runsIn = OF_KUBERNETES.includes(row) ? 'pods' : [COMPOSE, SERVICES].includes(row[0]) ? 'containers' : undefined;
   return { kind: row[1], hint: row[2] ?? fromHosts(PATRONI_FILE), runsIn };
 }
 
 /** What only the expected file has at the start of a line. */
 const OWN_SIGN = /^((scope|restapi|bootstrap|ttl|loop_wait):|(global|defaults)\s*$|(listen|frontend|backend) )/m;
 
+/** @throws UsageError with `code` for a script that was given in place of a program's file, which `expected` names. */
+export function refuseScript(text: string, path: string, expected: string, code: string): void {
+  if (/^#!.*\b(ba|da|a|z)?sh\b/.test(text))
+    throw new UsageError(`${path}:1:1: expected ${expected}, got a script`, {
+      code,
+      hint: 'Give the file that the program reads, as it is after the script has run. If there is none, write its settings into one.',
+    });
+}
+
 /**
  * Recognises files of the tools that deploy Patroni. `usualPath` is where hosts have the expected file.
  * @throws UsageError with `code`, and with the command that gets what is needed.
  */
 export function refuseForeignFile(text: string, path: string, usualPath: string, code: string): void {
+  const expected = `a ${usualPath.split('/').at(-1)}`;
+  refuseScript(text, path, expected, code);
   if (OWN_SIGN.test(text)) return;
   for (const [sign, kind, hint = fromHosts(usualPath)] of KINDS) {
     const found = sign.exec(text);
@@ -122,7 +140,7 @@ export function refuseForeignFile(text: string, path: string, usualPath: string,
     const line = text.slice(0, found.index).split('\n').length;
     const named = found.groups?.['kind'] === undefined ? kind : `${kind} (kind ${found.groups['kind']})`;
     const isProxyInPod = usualPath !== PATRONI_FILE && hint.includes('kubectl');
-    throw new UsageError(`${path}:${line}:1: expected a ${usualPath.split('/').at(-1)}, got ${named}`, {
+    throw new UsageError(`${path}:${line}:1: expected ${expected}, got ${named}`, {
       code,
       hint: isProxyInPod ? `Get it from the proxy's pod: \`${exec('', 'cat FILE > haproxy.cfg')}\`.` : hint,
     });

@@ -23,11 +23,14 @@ export function chooseBesideProject(
   const chosen = files.filter(
     (file) => MAY_COUNT.test(file.kind) && (file.isNamed || isProxyOfNodes(file, project, survey)),
   );
+  const namesNodes = survey.candidates.some(({ kind, isNamed }) => kind === 'patroni' && isNamed);
   for (const file of files.filter((one) => !chosen.includes(one))) {
     const copy = findDeployedCopy(file, project);
     const isIdle = file.draft === 'an example' || file.draft === 'a backup';
     if (copy) leave(file, `it says the same as ${copy}`);
     else if (isIdle) leave(file, file.draft ?? NOT_DEPLOYED);
+    // An image may have it as the template of the named files.
+    else if (file.kind === 'patroni' && !file.isNamed && namesNodes) leave(file, 'other files are named for the nodes');
     else leave(file, NOT_DEPLOYED, mayCount(file, project, survey) ? askAbout(file) : undefined);
   }
   return chosen;

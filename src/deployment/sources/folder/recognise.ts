@@ -82,7 +82,7 @@ export function recognise(name: string, text: string): Recognition {
     // The file of patronictl has the keys of a node's file, and Patroni does not read it.
     if (isPart && /\.ya?ml$/.test(name) && !name.startsWith('patronictl')) return { kind: 'part' };
   }
-  if (/^[ \t]*(export\s+)?\w+=/m.test(text) && hasForm(VARIABLES, name, text) && !/^\[/m.test(text))
+  if (/^[ \t]*(export\s+)?\w+=(?!=)/m.test(text) && hasForm(VARIABLES, name, text) && !/^\[/m.test(text))
     return { kind: 'envFile' };
   const isOfOperator = isYaml && OPERATOR.test(text);
   const foreign =
