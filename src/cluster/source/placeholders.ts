@@ -7,9 +7,9 @@ const VARIABLE =
   /\$\{(\w+)(?:(:?[-=?])((?:\$\{\w+\}|[^{}\n]){0,500}))?\}|\$([A-Za-z_]\w*)|\{\{ *\.?(\w+) *\}\}|__([A-Z][A-Z_\d]{0,80}?)__/g;
 /** Of the shell, Jinja, Go and ERB. They may hold characters that mean something to YAML. */
 const BRACKETED =
-  /\$\{[^}\n]{1,200}\}|\$\([^)\n]{1,200}\)|\{\{.{1,200}?\}\}|<%=.{1,200}?%>|(?<=[ :])([%@]{1,2})[A-Z_\d]{2,80}\1/g;
+  /\$\{[^}\n]{1,200}\}|\$\([^)\n]{1,200}\)|\{\{.{1,200}?\}\}|<%=.{1,200}?%>|(?<=[ :])(?:([%@])[A-Z_\d]{2,80}\1|(%{2,3}|@{2,3})\w{2,80}\2)/g;
 const BARE =
-  /\b[A-Z_\d]{1,80}_PLACEHOLDER|\$[A-Za-z_]\w*|<[\w -]{1,80}>|__[A-Z][A-Z_\d]{0,80}__|[%@][A-Z_\d]{2,80}[%@]/;
+  /\b[A-Z_\d]{1,80}_PLACEHOLDER|\$[A-Za-z_]\w*|<[\w -]{1,80}>|__[A-Z][A-Z_\d]{0,80}__|[%@][A-Z_\d]{2,80}[%@]|[%@]{2,3}\w{2,80}[%@]{2,3}/;
 
 /** Characters that one text may gain. Further placeholders stay, so that a small file cannot fill the memory. */
 const MAX_GROWTH = 1024 * 1024;
