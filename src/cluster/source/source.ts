@@ -49,6 +49,8 @@ interface ComposeService {
   name: string;
   /** The options of `docker compose` that select its project. */
   options: readonly string[];
+  /** Whether `--env-file` can give it the unknown value of this name. It cannot set a variable of a script. */
+  takesVariable?: ((name: string) => boolean) | undefined;
 }
 
 /** One program with all that it is started with. */

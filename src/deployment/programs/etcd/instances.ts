@@ -16,6 +16,7 @@ import { listedMembers, USUAL_SIZE, type DeclaredDcs } from '../patroni/layout/d
 import type { Network } from '../../network.js';
 import { placeholderIn } from '../../../cluster/source/placeholders.js';
 import type { Findings } from '../../../cluster/source/section.js';
+import type { Launch } from '../../../cluster/source/source.js';
 import { asNewCluster } from './first-start.js';
 import {
   clientPortsOf,
@@ -27,7 +28,7 @@ import {
   type MemberSource,
   type UsersMember,
 } from './members.js';
-import { placeOf, TIMERS, type EtcdSource, type Written } from './source.js';
+import { askForValue, placeOf, TIMERS, type EtcdSource, type Written } from './source.js';
 import { SPECIFIER, takesUrls, Translator } from './stand-ins.js';
 
 /** What is known of the user's etcd. */
@@ -98,8 +99,10 @@ export function placeMembers(
         ? { members: declared, place: { at: placeOf(list), exact: `${list.path}:${list.line}:1` } }
         : undefined,
     listInstances: (size = USUAL_SIZE) => {
-      const open = used.filter(isWhole).flat().filter(findOpenAddress);
-      findings.changes.push(...open.map(describeOpenAddress));
+      const open = used
+        .filter(isWhole)
+        .flatMap((source) => source.filter(findOpenAddress).map((one) => describeOpenAddress(one, source.launch)));
+      findings.changes.push(...open);
       const [model] = used;
       if (open.length > 0 || !model) return [];
       const files =
@@ -122,10 +125,8 @@ function findOpenAddress(setting: Written): string | undefined {
   return placeholderIn(text) ?? SPECIFIER.exec(text)?.[0];
 }
 
-/** No variable can give a value such as Swarm's `{{.Task.Slot}}` or systemd's `%H`, but a member's own file can. */
-function describeOpenAddress(setting: Written): Change {
+function describeOpenAddress(setting: Written, launch: Launch): Change {
   const placeholder = findOpenAddress(setting) ?? '';
-  const isVariable = /^(\$\{?\w|\{\{ *\.?\w+ *\}\}|__\w)/.test(placeholder);
   return {
     at: placeOf(setting),
     was: setting.name,
@@ -133,7 +134,7 @@ function describeOpenAddress(setting: Written): Change {
     kind: 'assumed',
     affects: 'dcs',
     name: 'etcd-addresses',
-    option: isVariable ? '--env-file FILE' : '--etcd FILE for each member',
+    option: askForValue(placeholder, launch),
   };
 }
 
@@ -146,13 +147,15 @@ function excerpts(
   const [first] = sources;
   if (!first?.[0]) return [];
   const why = 'assumed: a file that was not given has addresses that work';
-  findings.changes.push({
-    at: placeOf(first[0]),
-    was: "etcd's addresses",
-    why,
-    kind: 'premise',
-    option: '--etcd FILE',
-  });
+  // For a container, that is a question already.
+  if (!findings.changes.some(({ name }) => name === 'etcd-addresses'))
+    findings.changes.push({
+      at: placeOf(first[0]),
+      was: "etcd's addresses",
+      why,
+      kind: 'premise',
+      option: '--etcd FILE',
+    });
   const isInSettings = (one: Written): boolean =>
     [...TIMERS, 'name', 'data-dir'].includes(flagOf(one) ?? '') ||
     /^(initial-cluster|discovery)/.test(flagOf(one) ?? '');

@@ -8,6 +8,7 @@ import {
   refuseStatements,
   unmask,
 } from '../../../cluster/source/placeholders.js';
+import { refuseScript } from '../../../cluster/source/foreign-files.js';
 import { locateLine, type Launch, type SourceFile } from '../../../cluster/source/source.js';
 import { isUnit, parseUnit, readEnvironmentFiles, readUnitCommand, splitWords } from '../../systemd-unit.js';
 import type { Change } from '../../../cluster/topology/changes.js';
@@ -88,7 +89,19 @@ export async function parseEtcdLaunch(launch: Launch): Promise<ParsedLaunch> {
         : `left out: the file that it ${named ? 'names' : 'starts etcd with'} was not given`,
       ...{ kind: 'unread', affects: 'dcs', name: 'etcd-settings', option: '--etcd FILE' },
     });
-  const parsed = { settings: isUnread ? [] : settings.flatMap((one) => replaceUnknown(one, differences)), differences };
+  const [any] = settings;
+  // A container's start was read to its end, so no file that we lack can have the addresses.
+  if (launch.compose && any && !yaml && !isUnread && !isWhole(settings))
+    differences.push({
+      at: placeOf(any),
+      was: "etcd's addresses",
+      why: 'assumed: something that your files do not show gives etcd its addresses. Without any, etcd listens only on localhost',
+      ...{ kind: 'assumed', affects: 'dcs', name: 'etcd-addresses' },
+    });
+  const parsed = {
+    settings: isUnread ? [] : settings.flatMap((one) => replaceUnknown(one, launch, differences)),
+    differences,
+  };
   parsedLaunches.set(launch, parsed);
   return parsed;
 }
@@ -129,6 +142,7 @@ async function readCommand({ files, host, args, env, fileSystem }: Launch): Prom
 /** @throws UsageError for another kind of file, and for a timer that is no number. */
 function parseYaml(file: SourceFile, { env }: Launch): Written[] {
   const { path, text, renderedBy } = dropUnknownLines(file);
+  refuseScript(text, path, "etcd's YAML file", INVALID.code);
   if (!renderedBy) refuseStatements(text, path, INVALID.code);
   const parsed = parseEtcdYaml(path, maskPlaceholders(fillIn(text, variablesOf(env))));
   const settings = parsed.map((one) => ({
@@ -160,8 +174,18 @@ function readAsGo(setting: EtcdSetting): unknown {
   return /^[yn]$/i.test(value) ? /y/i.test(value) : /^[\d.]+e\d+$/i.test(value) ? Number(value) : value;
 }
 
+/**
+ * Returns the option that gives a placeholder's value. No variable can give Swarm's `{{.Task.Slot}}`, systemd's `%H` or
+ * what a container's script computes, but a member's own file can.
+ */
+export function askForValue(placeholder: string, { compose }: Launch): string {
+  const name = /^(?:\$\{?|\{\{ *\.?(?=\w+ *\}\})|__)(\w+)/.exec(placeholder)?.[1];
+  const isVariable = name !== undefined && (compose?.takesVariable?.(name) ?? true);
+  return isVariable ? '--env-file FILE' : '--etcd FILE for each member';
+}
+
 /** Replaces a placeholder whose value etcd would check. Names, paths and addresses get stand-ins later. */
-function replaceUnknown(setting: Written, differences: Change[]): Written[] {
+function replaceUnknown(setting: Written, launch: Launch, differences: Change[]): Written[] {
   const flag = flagOf(setting) ?? '';
   const placeholder = placeholderIn(String(setting.value));
   if (placeholder === undefined || (setting.way !== 'argument' && !findValueType(flag)?.pattern)) return [setting];
@@ -172,7 +196,7 @@ function replaceUnknown(setting: Written, differences: Change[]): Written[] {
     why: `assumed: ${value ?? "etcd's default"}, since its value is not known`,
     ...(MONITORING.test(flag)
       ? { kind: 'monitoring' }
-      : { kind: 'assumed', affects: 'dcs', name: flag || 'etcd-arguments', option: '--env-file FILE' }),
+      : { kind: 'assumed', affects: 'dcs', name: flag || 'etcd-arguments', option: askForValue(placeholder, launch) }),
   });
   return value === undefined ? [] : [{ ...setting, value }];
 }

@@ -38,6 +38,7 @@ interface Container {
 
 /** Commands that start programs which the repository does not name. */
 const SUPERVISOR = /^(supervisord|runsvdir|s6-svscan|init|systemd)$|\.(sh|py)$/;
+const ENV_FILE = '--env-file FILE';
 /** The twin has its own accounts, so their unknown values decide nothing. */
 const ACCOUNT = /pass|secret|token|user|pwd|auth/i;
 
@@ -226,7 +227,7 @@ async function configure(process: Process, container: Container, likely: SourceF
         ]),
     ...service.unread,
     ...findVolatileData(process, service, files),
-    ...findUnknownValues(process, files).map((one) => ({ ...doubtFile(program), ...one })),
+    ...findUnknownValues(process, files, service).map((one) => ({ ...doubtFile(program), ...one })),
   ];
   const used = [image.dockerfile ?? [], startup.scripts, env.map(({ file }) => file)].flat();
   return {
@@ -239,7 +240,7 @@ async function configure(process: Process, container: Container, likely: SourceF
     used,
     fileSystem: startup.files,
     release: findRelease(program, image),
-    compose: { name: service.name, options: service.options },
+    compose: { name: service.name, options: service.options, takesVariable: (name) => takesVariable(service, name) },
     watchdogDevice: service.mayHaveWatchdog ? undefined : 'not-passed',
   };
 }
@@ -269,7 +270,13 @@ function listConfigPaths({ program, args, env }: Process): string[] {
   return [...words.filter((_word, index) => option.test(words[index - 1] ?? '')), ...variable];
 }
 
-function findUnknownValues({ program, args, env }: Process, files: readonly SourceFile[]): Unread[] {
+/** Whether an env file reaches the container with this name: Compose lacks the variable, or a whole `env_file`. */
+function takesVariable({ config, env, mounts, unread }: Service, name: string): boolean {
+  const texts = [JSON.stringify([config, mounts.map(({ source }) => source)]), ...env.map(({ value }) => value)];
+  return texts.some((text) => text.includes(`{{ ${name} }}`)) || unread.some(({ option }) => option === ENV_FILE);
+}
+
+function findUnknownValues({ program, args, env }: Process, files: readonly SourceFile[], service: Service): Unread[] {
   const isRead = ({ name }: EnvEntry): boolean =>
     PROGRAMS[program].variables?.test(name) ?? files.some(({ text }) => text.includes(name));
   const lines = [
@@ -285,8 +292,10 @@ function findUnknownValues({ program, args, env }: Process, files: readonly Sour
     const [, before = '', unknown, literal = ''] = /^([^#]*?)(?:\{\{ (\w+) \}\}|\$\{(\w+))/.exec(line.text) ?? [];
     // An argument of a command, such as a backup tool's stanza, changes no setting.
     if (ACCOUNT.test(before + (unknown ?? literal)) || /_command["']?: *["']?[\w/]/.test(before)) return [];
-    if (unknown)
-      return [{ ...line, name: unknown, why: 'the repository does not have its value', option: '--env-file FILE' }];
+    if (unknown) {
+      const why = 'the repository does not have its value';
+      return [{ ...line, name: unknown, why, ...(takesVariable(service, unknown) && { option: ENV_FILE }) }];
+    }
     const key = /(\w+):/.exec(before)?.[1]?.toUpperCase();
     const isOverruled = env.some(({ name }) => pathOfVariable(name) && (name === literal || name.endsWith(`_${key}`)));
     const why = 'no command is seen to replace it, and Patroni does not';

@@ -77,7 +77,10 @@ export class EtcdMember {
 
   /** The line of the first of these flags that is set, or else the first line. */
   placeOf(...flags: string[]): Place {
-    return this.locate(flags.map((flag) => settingOf(this.settings, flag)).find(Boolean) ?? this.settings[0]);
+    const own = flags.map((flag) => settingOf(this.settings, flag)).find(Boolean);
+    // A variable that etcd ignores, such as a Dockerfile's ETCD_VERSION, does not show where its settings are.
+    const isRead = (one: EtcdSetting): boolean => ![undefined, 'version'].includes(flagOf(one));
+    return this.locate(own ?? this.settings.find(isRead) ?? this.settings[0]);
   }
 
   locate({ path, line = 1 }: Partial<EtcdSetting> = {}): Place {
