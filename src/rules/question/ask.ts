@@ -12,6 +12,7 @@ import type { Warning } from '../rule.js';
 import { formatAnswer } from '../weigh/next-steps.js';
 import type { UntestedPart } from '../weigh/standard.js';
 import { dropLine, listBlamedLines } from './blamed-lines.js';
+import { describeFileAnswer } from './describe-file-answer.js';
 import { describeFix } from './describe-fix.js';
 import type { Question } from './question.js';
 
@@ -242,9 +243,8 @@ function state(option: string | undefined, { input }: Question): Answer | undefi
       line: '--show-config: show-config.yml',
     };
   const [placeholder] = /[A-Z]+$|\w+\|\w+$/.exec(value) ?? [];
-  const filled =
-    placeholder === undefined
-      ? ''
-      : `, with ${placeholder === 'FILE' ? "that file's path" : 'your own value'} in place of ${placeholder}`;
-  return { text: `Add this line to ${file}${filled}:`, line: formatAnswer(`${flag} ${value}`) };
+  const line = formatAnswer(`${flag} ${value}`);
+  if (placeholder === 'FILE') return { text: `${describeFileAnswer(flag, input)} Add this line to ${file}:`, line };
+  const filled = placeholder === undefined ? '' : `, with your own value in place of ${placeholder}`;
+  return { text: `Add this line to ${file}${filled}:`, line };
 }
