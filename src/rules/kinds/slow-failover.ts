@@ -10,6 +10,7 @@ import { formatBound } from '../../core/units.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
 import { adviseOnTimers, type TimedConfiguration, type TimerAdvice } from '../../verdict/model/adviser.js';
 import { LEAST_TTL_S, timersOf } from '../../verdict/model/patroni-timers.js';
+import { estimateRewindWaitMs } from '../../verdict/model/standby-reply.js';
 import { admitSooner, dropSooner, joinChanges, type TimerChange } from '../../verdict/model/timer-changes.js';
 import { type Symptom, rule, type Found, type Situation, type Subject } from '../rule.js';
 import { setTimers } from '../timers.js';
@@ -109,11 +110,26 @@ function blame(
     return { settings: `${elections} on top of ${ttl}${pooler}`, ...blameElection(files) };
   }
   const isOfChecks = rising > patroni.ttlMs / 2 || (has('admission') && !has('patroni'));
-  if (!proxy || !isOfChecks) return { settings: ttl + pooler, cause: { of: 'dynamic', path: ['ttl'] } };
+  if (!proxy || !isOfChecks) {
+    const { settings, cause } = blamePatroni(configuration, changes);
+    return { settings: ttl + settings + pooler, cause };
+  }
   return {
     settings: `${ttl} and ${formatBound(rising)} for HAProxy's checks (rise ${proxy.rwRise})${pooler}`,
     cause: { of: 'proxy', port: 'write', option: 'downinter' },
   };
+}
+
+/** Returns what loop_wait adds to ttl in strict mode, and the first of Patroni's timers that the fix changes. */
+function blamePatroni(
+  { patroni, awaitsRewind }: Configuration,
+  changes: readonly TimerChange[],
+): Pick<Found, 'cause'> & { settings: string } {
+  if (!awaitsRewind) return { settings: '', cause: { of: 'dynamic', path: ['ttl'] } };
+  const edits = changes.flatMap((change) => (change.name === 'patroni' ? change.edits : []));
+  const [path = ['ttl']] = edits.flatMap((edit) => (edit.of === 'dynamic' ? [edit.path] : []));
+  const wait = `${formatBound(estimateRewindWaitMs(patroni))} for a standby's rewind in strict mode`;
+  return { settings: ` and ${wait} (loop_wait ${formatBound(patroni.loopWaitMs)})`, cause: { of: 'dynamic', path } };
 }
 
 /** The lines of etcd's election timeout. The longest one comes first, since it sets the floor of etcd's leases. */

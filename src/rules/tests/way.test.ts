@@ -771,7 +771,7 @@ describe('the real way', () => {
 
   it.for([
     ['central', 'server_login_retry = 40', 30, /ttl 30 s and 40 s for PgBouncer to try again/, 'p.ini:8'],
-    ['central', '', 45, /ttl 30 s and 15 s for PgBouncer to try again/, 'p.ini:2'],
+    ['central', '', 45, /ttl 30 s and 15 s for PgBouncer to try again/, 'p.ini:3'],
     ['central', 'server_login_retry = 1', 30, /ttl 30 s and PgBouncer's timers/, undefined],
     // The PgBouncer of a new leader has had no failed connection.
     ['pooled', 'server_login_retry = 40', 30, /ttl 30 s and PgBouncer's timers/, undefined],

@@ -19,7 +19,7 @@ import { hostOfStandIn } from '../../../cluster/topology/programs/stand-ins.js';
 import { isSameHost } from '../../../cluster/topology/programs/way.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { NEWEST_KNOWN } from '../../../cluster/components/known-bugs/bug.js';
-import { isSocketDirectory, parameterOf } from '../../../cluster/components/pgbouncer/config-file.js';
+import { isSocketDirectory, parameterOf, PARAMETERS } from '../../../cluster/components/pgbouncer/config-file.js';
 import { POSTGRES_SOCKETS } from '../../../cluster/components/pgbouncer/twin-paths.js';
 import type { Mistake } from './validate.js';
 import type { Entry, Pooler } from './config.js';
@@ -81,11 +81,12 @@ export function listPgbouncerListeners(files: Files): Listener[] {
   });
 }
 
-/** Returns the line of a parameter in each PgBouncer's file, or that of the entry for writes where it is not set. */
+/** Returns the line of a parameter in each PgBouncer's file, or that of its section where it is not set. */
 export function locateParameter({ deployment }: Pick<Files, 'deployment'>, name: string): Setting[] {
   return deployment.pgbouncer.instances.map((pooler) => {
-    const { statements, entries } = pooler.config;
-    return locate(pooler, (parameterOf(statements, name) ?? entries.find(({ use }) => use === 'write'))?.line ?? 1);
+    const { statements } = pooler.config;
+    const header = statements.find(({ kind, section }) => kind === 'header' && section === PARAMETERS);
+    return locate(pooler, (parameterOf(statements, name) ?? header)?.line ?? 1);
   });
 }
 
