@@ -1,6 +1,8 @@
 import { basename, dirname, resolve } from 'node:path';
 import type { HaproxyText } from '../../deployment/programs/haproxy/files.js';
 import { classifyFile } from '../../cluster/components/patroni/source/node-section.js';
+import type { Launch } from '../../cluster/source/source.js';
+import { parseUnit, readUnitCommand } from '../../deployment/systemd-unit.js';
 import { asRoot } from '../../run/rehearsal/script/compose-steps.js';
 import { copyToHost, type Replacement } from '../../run/rehearsal/script/replacements.js';
 import { PROXY } from '../../run/rehearsal/script/shell.js';
@@ -29,10 +31,20 @@ export function listNodePaths(input: Input, node: string): { file: string; path:
     classifyFile(file) === 'config' && file.deployedAt ? { file: file.path, path: file.deployedAt } : [],
   );
   if (deployed.length > 0 || launch?.compose) return deployed;
-  return filesOf(input, node).map((file, _index, all) => ({
-    file,
-    path: likelyPath(file, all.length > 1 ? `${dirname(PATRONI_YML)}/${basename(file)}` : PATRONI_YML),
-  }));
+  const started = launch && findStartedPath(launch);
+  const isFile = started === undefined || /\.ya?ml$/.test(started);
+  const folder = isFile ? dirname(started ?? PATRONI_YML) : started;
+  return filesOf(input, node).map((file, _index, all) => {
+    const path = all.length > 1 || !isFile ? `${folder}/${basename(file)}` : (started ?? PATRONI_YML);
+    return { file, path: started === undefined ? likelyPath(file, path) : path };
+  });
+}
+
+/** Returns the file or folder with which a node's unit starts Patroni, unless a specifier or a variable hides it. */
+function findStartedPath({ files }: Launch): string | undefined {
+  const unit = parseUnit(files.filter((file) => classifyFile(file) === 'unit'));
+  const { args } = readUnitCommand(unit, 'patroni', []);
+  return args?.map(({ text }) => text.replace(/\/$/, '')).find((text) => /^\/[\w./-]+$/.test(text));
 }
 
 /** What follows `patronictl -c` on the first node. In a container without a file, patronictl reads the variables. */

@@ -1,6 +1,6 @@
 import { findInstances } from '../programs/haproxy/load.js';
 import { locateTwinLine } from '../programs/haproxy/translate.js';
-import { lineOfSetting, listenerOf } from '../../cluster/components/haproxy/edit-file.js';
+import { describePort, isSetByServers, lineOfSetting, listenerOf } from '../../cluster/components/haproxy/edit-file.js';
 import { findLine, spellPath } from '../programs/patroni/edit.js';
 import { usedDcsSection, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
@@ -119,7 +119,10 @@ export function describeEdit(input: Input, edit: Edit, nodes?: readonly string[]
   const names = proxies.map(
     ({ launch, host }) => launch.host?.name ?? (input.imported ? shownPath(launch.files[0]?.path ?? '') : host.value),
   );
-  return formatEdit(edit, String, port) + (edit.hosts ? ` of ${formatList(names)}` : '');
+  const change = proxies.some(({ config }) => isSetByServers(config.file, edit))
+    ? `\`${edit.option} ${edit.value}\` in each \`server\` line of HAProxy's ${describePort(edit, port)}`
+    : formatEdit(edit, String, port);
+  return change + (edit.hosts ? ` of ${formatList(names)}` : '');
 }
 
 /** One change for each setting, with all nodes that get it: "X on db1 and db2". */

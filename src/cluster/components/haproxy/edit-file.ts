@@ -176,6 +176,12 @@ export function isInForce(file: ParsedFile, edit: ProxyEdit): boolean {
   return listenerOf(file, edit).back.lines.some(startsWith(lineFor(edit)));
 }
 
+/** Whether a `server` line has its own value of the option, which no `default-server` line can change. */
+export function isSetByServers(file: ParsedFile, edit: ProxyEdit): boolean {
+  const lines = sectionsWith(file, edit).flatMap((section) => section.lines.filter(isServer));
+  return isOfServers(edit.option) && lines.some((line) => hasOption(line, edit.option));
+}
+
 /** The lines that the user has to write, in backticks. */
 export function describeProxyEdit(edit: ProxyEdit): string {
   const { form, value } = edit;

@@ -4,7 +4,7 @@ import { SERVICES, type Machine } from '../../../machines.js';
 import type { Network } from '../../../network.js';
 
 /** A source takes an address from 198.18.0.0/15 where it does not know the host's own. */
-const INVENTED = /^198\.1[89]\./;
+export const INVENTED = /^198\.1[89]\./;
 
 /** The stand-ins that an entry surely matches, and those for which the files do not decide it. */
 export interface Coverage<T = string> {

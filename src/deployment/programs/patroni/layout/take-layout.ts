@@ -12,6 +12,7 @@ import { Accounts } from './accounts.js';
 import { initdbOptions, type NodeContext } from './context.js';
 import { takeAgent, takeDcsClient } from './dcs-client.js';
 import { takeLogicalSlots } from './dependencies.js';
+import { INVENTED } from './coverage.js';
 import { takeNode } from './node.js';
 import { settleLogins } from './logins.js';
 import { omit, PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
@@ -41,7 +42,8 @@ export function takeLayout(
   });
   const nodes = contexts.map((context): [string, NodeLayout] => {
     const { node, addresses } = context.machine;
-    if (addresses[0] !== undefined) standIns.names[node] = addresses[0];
+    const shown = addresses.find((one) => !INVENTED.test(one)) ?? addresses[0];
+    if (shown !== undefined) standIns.names[node] = shown;
     const dcsClient = takeDcsClient(context, etcd.hasOwnFiles);
     const agent = etcd.members && takeAgent(context, etcd.members);
     return [
