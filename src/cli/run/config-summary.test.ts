@@ -49,3 +49,10 @@ it.each([
   const changes = [{ at: 'db1.yml:9', was: 'PostgreSQL 16', why: '', kind: 'equivalent', name: BIN_DIR_VERSION }];
   expect((await summarize({ versions: { postgresql }, changes })).slice(2)).toEqual([`  Versions: ${versions}`]);
 });
+
+it('names a file that is left out as a whole', async () => {
+  const changes = [{ at: '.env.example', was: 'the whole file', why: 'left out: an example', kind: 'unused' }];
+  const stack = await stackFrom({ file: 'patroni.yml', changes }, '');
+  const summary = summarizeConfig({ stack }, await resolveStack(stack), 'the report', 80);
+  expect(summary).toContain('Changed or left out: the whole file (.env.example)');
+});

@@ -1,7 +1,7 @@
 import { findDcs } from '../../cluster/components/dcs-models.js';
 import { modelOf } from '../../cluster/components/router-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
-import { BIN_DIR_VERSION, isHarmless, type Change } from '../../cluster/topology/changes.js';
+import { ASSUMED_VERSION, BIN_DIR_VERSION, isHarmless, type Change } from '../../cluster/topology/changes.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { plural } from '../../core/units.js';
 import { findPatroniRelease, findPostgresqlMajor } from '../../core/packages.js';
@@ -11,6 +11,8 @@ import { writtenIn } from '../../verdict/measure/cluster/configuration.js';
 import { clip } from '../../verdict/report/terminal/text.js';
 import { measureStderr } from '../messages.js';
 
+/** The line of the versions tells these. */
+const OF_VERSIONS: ReadonlySet<string | undefined> = new Set([BIN_DIR_VERSION, ...Object.values(ASSUMED_VERSION)]);
 const DYNAMIC_CONFIG = 'dynamic configuration';
 
 /**
@@ -23,9 +25,10 @@ export function summarizeConfig(
   details: string,
   width = measureStderr(),
 ): string {
-  const differences = (stack.changes ?? []).filter(({ routine, name }) => !routine && name !== BIN_DIR_VERSION);
+  const differences = (stack.changes ?? []).filter(({ routine, name }) => !routine && !OF_VERSIONS.has(name));
   const list = (label: string, items: readonly string[]): string[] => fitList(`  ${label}: `, items, width);
-  const locate = ({ was, at }: Change): string => (/:\d+$/.test(at) ? `${was} (${at})` : was);
+  const locate = ({ was, at, kind }: Change): string =>
+    /:\d+$/.test(at) || kind === 'unused' ? `${was} (${at})` : was;
   if (stack.project)
     return [
       `This run does not consider some of your configuration (see ${details}):`,
@@ -90,7 +93,11 @@ function describeVersions(stack: Scenario['stack'], areUnknown: boolean): string
     return `${postgresql} (${inBinDir.at}), Patroni ${patroni}${areUnknown && !isPatroniChosen ? ' (assumed)' : ''}`;
   }
   const isChosen = isPatroniChosen || stack.versions?.['postgresql'] !== undefined;
-  return `${areUnknown && !isChosen ? 'not given, using ' : ''}Patroni ${patroni} and ${postgresql}`;
+  const mark = (program: keyof typeof ASSUMED_VERSION): string =>
+    stack.changes?.some(({ name }) => name === ASSUMED_VERSION[program]) ? ' (assumed)' : '';
+  const versions = `Patroni ${patroni}${isPatroniChosen ? '' : mark('patroni')} and ${postgresql}`;
+  const isPostgresqlChosen = stack.versions?.['postgresql'] !== undefined;
+  return `${areUnknown && !isChosen ? 'not given, using ' : ''}${versions}${isPostgresqlChosen ? '' : mark('postgresql')}`;
 }
 
 /** One line with as many items as fit, and the count of the others; none without items. */

@@ -20,6 +20,8 @@ import { hasDefaultsOfPatroni, summarizeConfig } from '../run/config-summary.js'
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 
+const DETAILS = 'the output of `import`';
+
 interface ValidateOptions extends StackOptions {
   /** Paths or names of scenarios, or paths of stack files. */
   files: readonly string[];
@@ -48,20 +50,29 @@ export async function validateCommand({
   });
   if (files.length === 0 && !choices.userStack)
     throw new UsageError('expected a scenario, a file or --config, got nothing', { code: 'NOTHING_TO_RUN' });
+  const summaries = new Set<string>();
   for (const file of files.length > 0 ? files : [undefined]) {
     try {
       const path = file === undefined ? undefined : await findScenario(file, directory);
-      lines.push(...(await (path === undefined ? validateConfig(choices) : validateFile(file ?? path, path, choices))));
+      lines.push(
+        ...(await (path === undefined
+          ? validateConfig(choices)
+          : validateFile(file ?? path, path, choices, summaries))),
+      );
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       exitCode = ExitCode.usage;
       lines.push(error.message, ...(error.hint === undefined ? [] : [fitMessage(error.hint, '  ')]));
     }
   }
+  // Scenarios differ in their routes and replication, but one summary tells what was made of the user's files.
+  const [summary] = summaries;
+  if (summary !== undefined) printMessage(summary);
   return { exitCode, stdout: `${lines.join('\n')}\n` };
 }
 
-async function validateFile(name: string, path: string, choices: Choices): Promise<string[]> {
+/** Adds to `summaries` the test cluster that a scenario makes of the user's configuration. */
+async function validateFile(name: string, path: string, choices: Choices, summaries: Set<string>): Promise<string[]> {
   const source = new YamlSource(path, await readUserText(path, 'a scenario file'));
   const has = (...keys: string[]): boolean => keys.some((key) => source.get([key]) !== undefined);
   const isStack =
@@ -81,6 +92,7 @@ async function validateFile(name: string, path: string, choices: Choices): Promi
     .map(({ line, column, message }) => `${path}:${line}:${column}: warning: ${message}`);
   if (scenario && hasDefaultsOfPatroni(stack))
     warnings.push(`${name}: warning: your files have no bootstrap.dcs, so Patroni's defaults are used`);
+  if (scenario && choices.userStack) summaries.add(summarizeConfig(scenario, await resolveStack(stack), DETAILS));
   // The catalogue's own releases are known to exist.
   const asksForReleases = path === name || choices.versions !== undefined;
   const foregone = scenario && (await describeDecided(scenario, path, choices));
@@ -89,7 +101,7 @@ async function validateFile(name: string, path: string, choices: Choices): Promi
 
 async function validateConfig(choices: Choices): Promise<string[]> {
   const [name = '', stack] = [choices.stack, await loadAlone(choices)];
-  const summary = summarizeConfig({ ...choices, stack }, await resolveStack(stack), 'the output of `import`');
+  const summary = summarizeConfig({ ...choices, stack }, await resolveStack(stack), DETAILS);
   const lines = [summary, ...(await checkCluster(name, stack, true)), `${name}: ok, a test cluster can be made of it`];
   if ((choices.userOptions?.rtoMs ?? choices.userOptions?.rpoMs) === undefined) return lines;
   // A limit is about some failure. Without a scenario, that is the one which every guide begins with.

@@ -68,6 +68,8 @@ export type ConfigurationName = (typeof CONFIGURATIONS)[number];
 
 /** The name of the change that says which version of PostgreSQL the user's `bin_dir` names. */
 export const BIN_DIR_VERSION = 'version-in-bin-dir';
+/** The names of the assumptions about one program's version, where the other's is known. */
+export const ASSUMED_VERSION = { patroni: 'patroni-version', postgresql: 'postgresql-version' } as const;
 
 /** Reports list these harmless kinds, since each may surprise the user. They only count the others. */
 const LISTED_KINDS: readonly Change['kind'][] = ['ignored', 'unused', 'premise'];

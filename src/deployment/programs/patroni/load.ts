@@ -1,3 +1,4 @@
+import { ASSUMED_VERSION, BIN_DIR_VERSION } from '../../../cluster/topology/changes.js';
 import { findPostgresqlMajor, findPatroniRelease } from '../../../core/packages.js';
 import { NODES_OPTION } from '../../../cluster/source/facts.js';
 import type { StackSource } from '../../from-stack.js';
@@ -287,9 +288,23 @@ function noteUnknown(
       `${members}: each server of HAProxy is a node, also one without a file`,
       PREMISE,
     );
-  if (rest === undefined && running?.patroni === undefined && running?.postgresql === undefined)
-    findings.assume('versions', "yours behave as the twin's", { kind: 'premise', option: '--running patroni=VERSION' });
+  if (rest === undefined) noteUnknownVersions(running, findings);
   return isGuess ? THREE_NODES : undefined;
+}
+
+function noteUnknownVersions(running: Running | undefined, findings: Findings): void {
+  const { patroni, postgresql } = running ?? {};
+  const assume = (program: keyof typeof ASSUMED_VERSION, subject: string): void =>
+    findings.assume(subject, "yours behaves as the twin's", {
+      kind: 'premise',
+      name: ASSUMED_VERSION[program],
+      option: `--running ${program}=VERSION`,
+    });
+  if (patroni === undefined && postgresql === undefined)
+    findings.assume('versions', "yours behave as the twin's", { kind: 'premise', option: '--running patroni=VERSION' });
+  else if (patroni === undefined) assume('patroni', "Patroni's version");
+  else if (postgresql === undefined && !findings.changes.some(({ name }) => name === BIN_DIR_VERSION))
+    assume('postgresql', "PostgreSQL's version");
 }
 
 export function readStackPatroni({ stack }: Pick<StackSource, 'stack'>): PatroniDeployment {
