@@ -58,7 +58,7 @@ describe('patroni-chaos as a library', () => {
     expect(result, all).toMatchObject({ scenario: 'leader-stop', seed: 42, verdict: 'pass' });
     expect(exitCode, all).toBe(0);
     expect(results).toMatchObject([{ title: 'leader-stop', status: 'passed' }]);
-    const attached = readdirSync(join(project, '.vitest-attachments'));
+    const attached = readdirSync(join(project, '.vitest', 'attachments'));
     expect(attached).toEqual([expect.stringMatching(/^leader-stop-report.*\.html$/)]);
   });
 

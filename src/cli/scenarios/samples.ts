@@ -8,7 +8,7 @@ import type { CommandResult } from './list.js';
 /** The folders of compose/examples that are copied, each with its place among the samples. */
 const FOLDERS = { audit: '.', 'failover-tests': 'failover-tests', services: 'services', pytest: 'pytest' };
 /** What a command or a test leaves in those folders if it is started there. */
-const LEFT_BY_USE = /(^|\/)(node_modules|reports|target|__pycache__|\.pytest_cache|\.vitest-attachments)\b/;
+const LEFT_BY_USE = /(^|\/)(node_modules|reports|target|__pycache__|\.pytest_cache|\.vitest)\b/;
 
 /**
  * Copies the sample files into a folder, which is created if need be, and lists them.
