@@ -179,7 +179,7 @@ it('keeps our tables from subscribers, and repairs one that they have stopped', 
   await sql(
     'reporting',
     'postgres',
-    /```sql\n(CREATE SCHEMA patroni_chaos;[^`]*)```/.exec(changelog)?.[1] ?? 'no repair',
+    /```sql\s+(CREATE SCHEMA patroni_chaos;[^`]*)```/.exec(changelog)?.[1] ?? 'no repair',
   );
   await expectArrival(2);
   await sql('reporting', 'postgres', 'DROP SCHEMA patroni_chaos CASCADE');
