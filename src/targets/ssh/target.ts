@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../core/errors.js';
 import { findOnHosts, type NamedHosts } from './find.js';
 import type { Target, FoundProject, TargetOptions, GivenAccess } from '../shared/target.js';
-import { openHosts, type Host, type SshOptions } from '../inspect/connect.js';
+import { openHosts, refsOf, type Host, type SshOptions } from '../inspect/connect.js';
 import type { NodeRef } from '../../infra/remote/remote.js';
 import { openRemote } from '../shared/open.js';
 import { remoteOfHost, UNDO_ON_HOSTS } from './effects.js';
@@ -18,7 +19,8 @@ export function targetOnHosts(open: (options: SshOptions) => Promise<Host[]>): T
     name: (options, given) => {
       const named = nameHosts(options, given);
       const find = (): Promise<FoundProject> => findOnHosts(named, open);
-      const isNamed = ({ id }: NodeRef): boolean => options.ssh?.includes(id) ?? false;
+      // With another configuration of ssh, the same name can lead to another cluster.
+      const isNamed = (ref: NodeRef): boolean => refsOf(options).some((own) => isDeepStrictEqual(own, ref));
       return { find, open: (context) => openRemote({ find, isNamed }, context) };
     },
     remoteOf: remoteOfHost,
