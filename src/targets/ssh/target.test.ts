@@ -13,7 +13,7 @@ it.for([
 ] as const)('undoes what a killed run left only on the db1 of the configuration %s', async ([sshConfig, host]) => {
   const target = targetOnHosts(() => Promise.reject(new Error('no host')));
   let healed: unknown;
-  const opening = target.name({ ssh: ['db1'], sshConfig }, { map: [], options: "", consent: [] }).open({
+  const opening = target.name({ ssh: ['db1'], sshConfig }, { map: [], options: '', consent: [] }).open({
     log: () => undefined,
     signal: AbortSignal.timeout(5000),
     restore: (isNamed) => {
