@@ -127,7 +127,7 @@ function judgeLossSpan({ lost, lostSpanMs = 0 }: ClientOutcome, rpo: Comparison)
 }
 
 function describeUnexplainedLoss(loss: UnexplainedLoss, { leadership }: Analysis): string {
-  const { afterwards, duringOutage, earlier } = loss;
+  const { afterwards, duringOutage, earlier, besideSecondPrimary = 0 } = loss;
   const parts = [
     afterwards > 0 && `${plural(afterwards, 'write')} after the ${leadership.change ? 'failover' : 'fault'}`,
     duringOutage > 0 && `${plural(duringOutage, 'write')} while no node took any`,
@@ -135,7 +135,10 @@ function describeUnexplainedLoss(loss: UnexplainedLoss, { leadership }: Analysis
   ];
   const them = afterwards + duringOutage + earlier === 1 ? 'it' : 'them';
   const when = formatList(parts.filter((part) => part !== false));
-  return `acknowledged ${when} and never stored ${them}, which replication does not explain`;
+  const own = `acknowledged ${when} and never stored ${them}, which replication does not explain`;
+  if (besideSecondPrimary === 0) return own;
+  const erased = `lost ${plural(besideSecondPrimary, 'write')} that it acknowledged while a second primary took writes`;
+  return parts.some(Boolean) ? `${own}; it also ${erased}` : erased;
 }
 
 /** An outage without an end keeps no upper limit. */

@@ -127,6 +127,16 @@ it.each([
   expect([result.verdict, result.cause]).toEqual(['fail', expect.stringMatching(cause)]);
 });
 
+it.each([
+  [[33_000, 33_200], { afterwards: 0, besideSecondPrimary: 2 }],
+  [[33_000, 43_000], { afterwards: 1, besideSecondPrimary: 1 }],
+])('does not say that a service never stored what a second primary may have taken: %j', (lost, unexplainedLoss) => {
+  const history = withServices({ shop: usual }, { present: STORED.filter((t) => !lost.includes(t)) });
+  const result = judgeWith(history.directWrites('patroni1', { from: 32_900, to: 33_300 }, 1));
+  expect(result.clients).toMatchObject([{ lost: 2, unexplainedLoss }]);
+  expect(findCheck(result)?.verdict).toBe('fail');
+});
+
 it('fails a service that never answers every second request', () => {
   const result = judgeWith(withServices({ shop: (t: number) => (t > AT.firstAck && t % 400 === 0 ? HUNG : usual(t)) }));
   expect([result.verdict, result.clients?.[0]?.state]).toEqual(['fail', 'not-recovered']);

@@ -13,6 +13,8 @@ export interface UnexplainedLoss {
   duringOutage: number;
   /** While the database lost nothing: later writes of the same leader survived. */
   earlier: number;
+  /** While a second primary took writes, which may have stored them until its rewind. Absent if there are none. */
+  besideSecondPrimary?: number;
 }
 
 /** The load and a client write within this time of each other, and a client may answer a moment before it commits. */
@@ -36,21 +38,24 @@ export function summarizeLosses(
 
 /** Null if replication can have lost all of `lost`. It loses only the last commits of a leader before a promotion. */
 function findUnexplainedLoss(lost: readonly ClientWrite[], analysis: Analysis): UnexplainedLoss | null {
-  const { facts, ledger } = analysis;
+  const { facts, ledger, splitBrain } = analysis;
   const unreplicated = listUnreplicatedTimes(analysis);
   const lastPromotionMs = unreplicated.at(-1)?.toMs ?? facts.firstFaultMs ?? Infinity;
   const taken = [...facts.acks, ...facts.directWrites.filter(({ outcome }) => outcome === 'ok')];
   // A scenario can allow other losses, such as those of a disk or of a second primary. The load then has them too.
   const allowed = findExpectedLoss(analysis) instanceof Comparison ? ledger.lost : [];
   const loss: UnexplainedLoss = { afterwards: 0, duringOutage: 0, earlier: 0 };
+  let besideSecondPrimary = 0;
   for (const { startMs, t } of lost) {
     const isNear = (other: { t: number }): boolean => other.t > startMs - NEAR_MS && other.t < t + NEAR_MS;
     if (allowed.some(isNear)) continue;
     // Without the probes of each node, an old leader may have taken writes unseen.
     if (facts.directWrites.length > 0 && !taken.some(isNear)) loss.duringOutage += 1;
+    else if (t > lastPromotionMs && splitBrain.all.stale.some(isNear)) besideSecondPrimary += 1;
     else if (t > lastPromotionMs) loss.afterwards += 1;
     else if (!unreplicated.some(({ fromMs, toMs }) => t >= fromMs - NEAR_MS && t <= toMs)) loss.earlier += 1;
   }
+  if (besideSecondPrimary > 0) return { ...loss, besideSecondPrimary };
   return loss.afterwards + loss.duringOutage + loss.earlier > 0 ? loss : null;
 }
 
