@@ -128,7 +128,7 @@ describe('a fix for an outage beyond the objective', () => {
   it('is not recommended where it does graver harm', async () => {
     const after = { downMs: 5000, lost: 3 };
     const ofLeader = { unc: 0, src: 'test', node: 'patroni1' };
-    const spoil: Shown['spoil'] = (history) =>
+    const spoil: NonNullable<Seen['spoil']> = (history) =>
       history
         .add({ kind: 'database', t: 5000, ...ofLeader, bytes: 2 ** 30, redoLsn: '0/1000000', maxWalSize: '1GB' })
         .add({ kind: 'recovery-log', t: 8000, ...ofLeader, line: 'database system was interrupted' })
