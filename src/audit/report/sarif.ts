@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { distinctBy } from '../../core/distinct-by.js';
 import type { Severity } from '../../deployment/fix.js';
 import { packageVersion } from '../../core/paths.js';
 import { SEVERITY_TITLES } from '../../rules/rule.js';
@@ -37,7 +38,7 @@ const LONGEST_DESCRIPTION = 1024;
 export function renderSarif(result: AuditResult): string {
   const findings = result.findings.filter(({ standsApart }) => !standsApart);
   const problems = [...findings.map(ofFinding), ...result.warnings.map(ofRemark)];
-  const rules = [...Map.groupBy(problems, ({ rule }) => rule).values()].flatMap(([first]) => first ?? []);
+  const rules = distinctBy(problems, ({ rule }) => rule);
   const seen = new Map<string, number>();
   const results = problems.map(({ rule, level, text, at, severity, accepted }) => {
     const { uri, line } = locationOf(at, result);

@@ -1,3 +1,4 @@
+import { distinctBy } from '../../core/distinct-by.js';
 import type { Finding } from '../../scenario/file/configuration-record.js';
 import { formatObjective } from '../../scenario/file/user-options.js';
 import { listConfigurationChanges, type ComparedConfiguration } from '../../verdict/report/changed-configuration.js';
@@ -60,5 +61,5 @@ function formatKey({ rule, of = '' }: Finding): string {
 }
 
 function keepDistinct(findings: readonly Finding[]): Finding[] {
-  return [...Map.groupBy(findings, formatKey).values()].flatMap((same) => same.slice(0, 1));
+  return distinctBy(findings, formatKey);
 }

@@ -1,3 +1,4 @@
+import { distinctBy } from '../../../core/distinct-by.js';
 import type { FileRemark } from '../../../scenario/file/files-say.js';
 import type { Row } from '../../../verdict/report/document/model.js';
 import { listMistakeRows, listNextSteps, listQuestionRows } from '../../../verdict/report/result/fixes.js';
@@ -43,5 +44,5 @@ function mergeRemarks(remarks: readonly FileRemark[]): FileRemark[] {
 }
 
 function keepDistinct<Item>(items: readonly Item[]): Item[] {
-  return [...Map.groupBy(items, (item) => JSON.stringify(item)).values()].flatMap((same) => same.slice(0, 1));
+  return distinctBy(items, (item) => JSON.stringify(item));
 }

@@ -1,3 +1,4 @@
+import { distinctBy } from '../../../core/distinct-by.js';
 import type { Finding } from '../../../scenario/file/configuration-record.js';
 import { formatConfigurationChange, formatPlaces } from '../../../verdict/report/changed-configuration.js';
 import { fold, type Block, type Row, type Section } from '../../../verdict/report/document/model.js';
@@ -33,7 +34,7 @@ function listDeltas(campaigns: readonly CampaignResult[]): NamedDelta[] {
       delta ? { ...delta, name: deltas.length > 1 ? name : '', campaign, isOfBaseline } : [],
     );
   });
-  return [...Map.groupBy(all, ({ name }) => name).values()].flatMap((same) => same.slice(0, 1));
+  return distinctBy(all, ({ name }) => name);
 }
 
 /** What was changed, and the risks that only one side has. */
