@@ -15,6 +15,9 @@ import { readUserText } from '../../core/user-text.js';
 import { OPTION_KEYS } from './folder/file-list.js';
 import { applyProxyUnits } from './proxy-units.js';
 
+/** What a Compose service says of one container of a proxy, whichever file that reads. */
+export type ProxyContainer = Pick<Launch, 'program' | 'host' | 'staysDown' | 'restartDelayMs' | 'restartPolicy'>;
+
 /** Where the configuration comes from; at least one of them. */
 export interface Sources extends Facts {
   /** The REST API of one of its members. */
@@ -44,7 +47,7 @@ export interface Sources extends Facts {
         Source,
         'launches' | 'isComplete' | 'dynamic' | 'configCommands' | 'dcsHosts' | 'dcsAgents' | 'differences'
       > &
-        Partial<Pick<Source, 'releases'>>)
+        Partial<Pick<Source, 'releases'>> & { proxyContainers?: readonly ProxyContainer[] })
     | undefined;
   /** The files of a folder that were left, and that may overrule those found. */
   differences?: readonly Change[] | undefined;
@@ -63,7 +66,8 @@ export async function readSource(sources: Sources, refusesBroken: boolean): Prom
   const launches: Launch[] = [...(deployed?.launches ?? []), ...onHosts];
   for (const { name, collect } of hosts ? [] : PROGRAM_KINDS) {
     const paths = [...(sources.found?.[name] ?? []), ...[sources[OPTION_KEYS[name]] ?? []].flat()];
-    if (!deployed || paths.length > 0) launches.push(...(await collect({ paths, envFiles, fileSystem, findings })));
+    if (deployed && paths.length === 0) continue;
+    launches.push(...placeInContainers(await collect({ paths, envFiles, fileSystem, findings }), deployed));
   }
   const told = launches.flatMap(({ program, release }) => (release === undefined ? [] : [[program, release]]));
   const source: Source = {
@@ -92,4 +96,12 @@ export async function readSource(sources: Sources, refusesBroken: boolean): Prom
     given: { envFiles: sources.envFile ?? [], releases: sources.running },
   };
   return applyFacts(source, sources);
+}
+
+/** One configuration that stands in for that of a Compose service runs in each container of that service. */
+function placeInContainers(loose: readonly Launch[], deployed: Sources['deployed']): readonly Launch[] {
+  const [only, second] = loose;
+  if (!only || second || deployed?.launches.some(({ program }) => program === only.program)) return loose;
+  const containers = deployed?.proxyContainers?.filter(({ program }) => program === only.program) ?? [];
+  return containers.length > 0 ? containers.map((container) => ({ ...only, ...container })) : loose;
 }

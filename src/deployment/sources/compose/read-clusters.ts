@@ -1,5 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { isHaproxy } from '../../../cluster/topology/programs/program.js';
+import { PROXY_NAMES } from '../../../cluster/components/router-models.js';
+import type { ProxyContainer } from '../read-source.js';
 import { servesDatabase } from '../../programs/haproxy/collect.js';
 import { variablesOf } from '../../../cluster/source/env-file.js';
 import { NODES_OPTION } from '../../../cluster/source/facts.js';
@@ -246,7 +248,8 @@ function describeVariables(nodes: readonly ContainerLaunch[]): Change[] {
 }
 
 export function describeDeployment(cluster: Cluster): Project['deployed'] {
-  const { launches, configCommands, differences } = cluster;
+  const { configCommands, differences } = cluster;
+  const launches = dropRestartDefaults(cluster.launches);
   const nodes = launches.filter(isNode);
   const dcsHosts = launches.flatMap((one) =>
     PROGRAMS[one.program].voter?.test(printLaunch(one)) ? (one.host ?? []) : [],
@@ -267,6 +270,7 @@ export function describeDeployment(cluster: Cluster): Project['deployed'] {
   });
   return {
     launches: taken,
+    proxyContainers: listProxyContainers(launches),
     configCommands,
     unconfigured: lacking[0] && {
       nodes: taken.filter(({ env }) => lacking.some((node) => node.env === env)),
@@ -288,6 +292,27 @@ export function describeDeployment(cluster: Cluster): Project['deployed'] {
       ),
     ],
   };
+}
+
+/** Where Swarm places the nodes, it runs the other services too, and restarts them unless their `deploy` says otherwise. */
+function dropRestartDefaults(launches: readonly ContainerLaunch[]): readonly ContainerLaunch[] {
+  if (!launches.some((one) => isNode(one) && one.service.isPlaced)) return launches;
+  return launches.map((one) =>
+    one.staysDown && !one.service.config.deploy?.restart_policy
+      ? { ...one, staysDown: undefined, restartPolicy: undefined }
+      : one,
+  );
+}
+
+/** Where several services run one kind of proxy, nothing tells which of them a named file is for. */
+function listProxyContainers(launches: readonly ContainerLaunch[]): ProxyContainer[] {
+  return PROXY_NAMES.flatMap((program) => {
+    const own = launches.filter((launch) => launch.program === program);
+    if (new Set(own.map(({ service }) => service)).size > 1) return [];
+    return own.map(({ host, staysDown, restartDelayMs, restartPolicy }) => {
+      return { program, host, staysDown, restartDelayMs, restartPolicy };
+    });
+  });
 }
 
 /**
