@@ -56,3 +56,10 @@ it('names a file that is left out as a whole', async () => {
   const summary = summarizeConfig({ stack }, await resolveStack(stack), 'the report', 80);
   expect(summary).toContain('Changed or left out: the whole file (.env.example)');
 });
+
+it('names the programs of the route beside its first one', async () => {
+  const programs = ['haproxy', 'pgbouncer', 'etcd'].map((program) => ({ program, host: 'patroni1' }));
+  const stack = await stackFrom({}, '');
+  const summary = summarizeConfig({ stack: { ...stack, programs } }, await resolveStack(stack), 'the report', 80);
+  expect(summary.split('\n')[2]).toBe('  Also runs: pgbouncer');
+});

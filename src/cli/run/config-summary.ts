@@ -1,4 +1,4 @@
-import { findDcs } from '../../cluster/components/dcs-models.js';
+import { findDcs, isDcs } from '../../cluster/components/dcs-models.js';
 import { modelOf } from '../../cluster/components/router-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
 import { ASSUMED_VERSION, BIN_DIR_VERSION, isHarmless, type Change } from '../../cluster/topology/changes.js';
@@ -45,6 +45,7 @@ export function summarizeConfig(
   return [
     [`${title} (details in ${details}):`, clip(`${title}:`, width)].find((line) => line.length <= width),
     `  ${describeShape(stack, resolved)}`,
+    ...list('Also runs', listOtherPrograms(stack, resolved)),
     `  Versions: ${describeVersions(stack, assumed.includes('versions'))}`,
     ...describeReplacedTimers(differences),
     ...list('Assumed', [
@@ -71,7 +72,7 @@ function describeShape(stack: Scenario['stack'], { topology, settings }: Resolve
   const nodes = membersAt(topology.services);
   const { commitsWait } = writtenIn(stack, nodes, settings.ttl * 1000);
   const dcs = findDcs(topology.services);
-  const [route] = stack.routes ?? Object.keys(topology.routes);
+  const route = findRoute(stack, topology);
   const withSyncMode = commitsWait ? 'sync replication' : 'async despite sync mode';
   const parts = [
     plural(nodes.length, 'Patroni node'),
@@ -81,6 +82,16 @@ function describeShape(stack: Scenario['stack'], { topology, settings }: Resolve
     settings.synchronousMode ? withSyncMode : 'async replication',
   ];
   return parts.filter(Boolean).join(', ');
+}
+
+function findRoute(stack: Scenario['stack'], topology: ResolvedStack['topology']): string | undefined {
+  return (stack.routes ?? Object.keys(topology.routes))[0];
+}
+
+/** The user's programs between the application and the nodes that the route's name does not show. */
+function listOtherPrograms(stack: Scenario['stack'], { topology }: ResolvedStack): string[] {
+  const route = findRoute(stack, topology);
+  return (stack.programs ?? []).map(({ program }) => program).filter((name) => !isDcs(name) && name !== route);
 }
 
 function describeVersions(stack: Scenario['stack'], areUnknown: boolean): string {
