@@ -1,3 +1,4 @@
+import { totalOf } from '../../core/interval.js';
 import { formatDuration } from '../../core/units.js';
 import { routerModelOf } from '../../cluster/components/router-models.js';
 import type { EffectiveConfig } from '../../history/events.js';
@@ -7,13 +8,14 @@ import { longestPhase } from '../measure/failover/phases.js';
 import { AWAITS_OLD_LEADER } from '../model/strict-mode.js';
 import type { FailureMode } from '../model/predictions.js';
 import type { Analysis } from '../measure/analysis.js';
+import { listTimesWithoutQuorum } from '../measure/events/downtimes.js';
 import { killedAfterMs } from '../measure/events/injections.js';
 import { downWithin } from '../measure/outage/write-outage.js';
 import type { PhaseTiming, Timings } from '../measure/results.js';
 import type { PhaseName } from '../model/phases.js';
 
 /** A failover, and the facts of its run. */
-type Explained = Pick<Analysis, 'facts' | 'predictions' | 'phases' | 'milestones' | 'heldShutdowns'>;
+type Explained = Pick<Analysis, 'facts' | 'injections' | 'predictions' | 'phases' | 'milestones' | 'heldShutdowns'>;
 
 /** The phase that took most of the time from the fault to the first write, and the setting that governs it. */
 export function dominantPhase(analysis: Explained): Timings['dominant'] {
@@ -56,6 +58,10 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
       const waited = 'waited for the leader key to go';
       const held = shutdownBeforeKey(analysis);
       if (held) return `${waited}. ${describeHeldShutdown(held)}`;
+      const { T0, T3 } = milestones;
+      const stalledMs = T0 && T3 ? totalOf(listTimesWithoutQuorum(analysis, { fromMs: T0.atMs, toMs: T3.atMs })) : 0;
+      if (stalledMs > LATE_RENEWAL_MS)
+        return `${waited}. The DCS had no quorum for ${formatDuration(stalledMs)} of that.`;
       if (isLonger) return `${waited}: ${rule}, and the cause of the rest is unknown.`;
       const atMostMs = measured ? measured.measuredMs + measured.uncertaintyMs : 0;
       if (predictions?.mode === 'graceful' || predictions?.mode === 'switchover')

@@ -53,6 +53,7 @@ export function failoverResult(analysis: Analysis, failover: FailoverFacts): Fai
     phases,
     dominant: dominantPhase({
       facts: analysis.facts,
+      injections: analysis.injections,
       heldShutdowns: analysis.heldShutdowns,
       predictions,
       phases,

@@ -1,6 +1,4 @@
 import { isDcs, watchesDcs } from '../../../cluster/components/dcs-models.js';
-import { majorityOf } from '../../../cluster/components/dcs.js';
-import { siteOf } from '../../../cluster/components/sites.js';
 import { findMostFrequent } from '../../../core/most-frequent.js';
 import type { Interval } from '../../../core/interval.js';
 import type { ProxyServer, Read, Write } from '../../../history/events.js';
@@ -8,8 +6,8 @@ import { fingerprintError } from '../../../history/log-error.js';
 import { isProxyOf, routeOf } from '../../../history/route.js';
 import type { Analysis } from '../../measure/analysis.js';
 import type { Facts } from '../../measure/events/facts.js';
-import { isHealable, type Injection } from '../../measure/events/injections.js';
-import { mayStopService } from '../../measure/events/observation.js';
+import { isDownAt, listDcsDown, listFaultsInForce } from '../../measure/events/downtimes.js';
+import type { Injection } from '../../measure/events/injections.js';
 import { holderAt } from '../../measure/failover/leader.js';
 import { routesAt } from '../../measure/failover/milestones.js';
 import { wasAbandoned } from '../../measure/outage/outage.js';
@@ -52,15 +50,7 @@ export function readState(moment: Moment): State {
   const nodes = start?.nodes ?? [];
   const leader = leaderKeys.findLast(({ op, t }) => op === 'put' && t <= atMs)?.holder ?? '';
   const isBlind = gaps.some(({ observer, fromMs, t }) => watchesDcs(observer) && fromMs <= atMs && atMs <= t);
-  const faults = analysis.injections.filter(
-    (one) => isHealable(one) && one.beganMs <= atMs && atMs < (one.healing?.t ?? Infinity),
-  );
-  const isDown = (name: string): boolean =>
-    faults.some((one) => one.node === name && mayStopService(one)) ||
-    facts.containers.findLast(({ node, action, t }) => node === name && t <= atMs && /^(die|start)$/.test(action))
-      ?.action === 'die';
-  const members = nodes.filter(({ role, site }) => isDcs(role) && site === siteOf(nodes, leader));
-  const dcsDown = members.map(({ name }) => name).filter(isDown);
+  const isDown = (name: string): boolean => isDownAt(analysis, name, atMs);
   const routers = nodes.filter(
     ({ role, name }) => role !== 'patroni' && !isDcs(role) && isProxyOf(name, routeOf(config)),
   );
@@ -77,14 +67,14 @@ export function readState(moment: Moment): State {
     holder: isBlind || leader === '' ? undefined : holderAt(leaderKeys, atMs),
     leader,
     answer: findAnswer(facts, leader, atMs, outage),
-    dcsDown: members.length - dcsDown.length < majorityOf(members.length) ? dcsDown : [],
+    dcsDown: listDcsDown(analysis, atMs),
     routersDown: routers.map(({ name }) => name).filter(isDown),
     servers: [...Map.groupBy(changes, ({ proxy, server }) => `${proxy} ${server}`).values()]
       .flatMap((own) => findLastStatus(own) ?? [])
       .filter(({ proxy }) => !isDown(proxy)),
     failed,
     mostFailed: findMostFrequent(failed, ({ code, message = '' }) => `${code} ${fingerprintError(message)}`),
-    faults,
+    faults: listFaultsInForce(analysis, atMs),
   };
 }
 

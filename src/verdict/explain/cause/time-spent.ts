@@ -5,6 +5,7 @@ import { formatList } from '../../../core/words.js';
 import type { EffectiveConfig } from '../../../history/events.js';
 import { findSettingLines } from '../../../scenario/file/files-say.js';
 import type { Analysis } from '../../measure/analysis.js';
+import { listTimesWithoutQuorum } from '../../measure/events/downtimes.js';
 import { findLateHealMs } from '../../measure/events/heals.js';
 import { listRestarts } from '../../measure/events/restarts.js';
 import { shutdownsOf } from '../../measure/failover/held-shutdown.js';
@@ -61,7 +62,11 @@ export function divideOutage(record: OutageRecord, analysis: Analysis): Stretch[
   const isOfWrites = record.kind === 'route';
   // A router that admits the same node again after the heal has not kept it out.
   const waitsForHeal = (end !== undefined || healMs !== undefined) && analysis.failovers.length === 0;
+  const waitsForKey = timers.some(({ name }) => name === 'leader-key');
   const spans: Span[] = [
+    ...(waitsForKey ? listTimesWithoutQuorum(analysis, record) : []).map((time) => {
+      return { ...time, of: 'the DCS had no quorum' };
+    }),
     ...ran.filter(({ timer }) => !timer?.isOfRouter),
     ...(healMs === undefined ? [] : [{ fromMs: healMs, toMs: Infinity, of: 'after the heal', isRoutine: true }]),
     ...(isOfWrites ? listNodeSpans(record, analysis) : []),

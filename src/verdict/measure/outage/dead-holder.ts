@@ -6,10 +6,7 @@ import { createTerm } from '../../model/timers.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
 import type { Outage } from './outage.js';
-import type { Timer } from './timers.js';
-
-/** An observer may see an event this long before or after the load has felt it. */
-const SEEN_APART_MS = 1000;
+import { SEEN_APART_MS, type Timer } from './timers.js';
 
 /**
  * Returns VRRP's wait for a holder of the virtual IP that has died or was cut off, in an outage without a failover. That

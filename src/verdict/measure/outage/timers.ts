@@ -42,7 +42,7 @@ interface Seen {
 }
 
 /** An observer may see an event this long before or after the load has felt it. */
-const SEEN_APART_MS = 1000;
+export const SEEN_APART_MS = 1000;
 /** A kill of these closes a standby's connection to the leader. */
 const ENDS_RECEIVER = ['container', 'postmaster'];
 /** What a node logs once Patroni has noticed that PostgreSQL has crashed. */
