@@ -23,6 +23,13 @@ it('finds what a clone needs at run time, and no tools', () => {
   expect(names).not.toContain('typescript');
 });
 
+it('finds the peers that a dependency requires, and not the optional ones', () => {
+  const peers = { peerDependencies: { needed: '1', extra: '1' }, peerDependenciesMeta: { extra: { optional: true } } };
+  write('package.json', peers);
+  for (const name of ['needed', 'extra']) write(`node_modules/${name}/package.json`, {});
+  expect([...dependenciesOf(folder)]).toEqual([join(folder, 'node_modules', 'needed')]);
+});
+
 it('packs a package that is installed in another project, with its dependencies beside and below it', async () => {
   const own = 'node_modules/patroni-chaos';
   write(`${own}/package.json`, { dependencies: { beside: '1' }, optionalDependencies: { missing: '1' } });

@@ -12,6 +12,13 @@ export interface InstalledPackage {
   main: string;
 }
 
+interface Manifest {
+  dependencies?: Record<string, string>;
+  optionalDependencies?: Record<string, string>;
+  peerDependencies?: Record<string, string>;
+  peerDependenciesMeta?: Record<string, { optional?: boolean }>;
+}
+
 /** Only tools read these. */
 const UNUSED = /\.(?:map|ts|tsbuildinfo)$/;
 
@@ -39,10 +46,10 @@ export function packDependency(name: string): Promise<Buffer> {
 
 /** The folders of the packages that one needs at run time, each found as Node finds it. */
 export function dependenciesOf(folder: string, found = new Set<string>()): Set<string> {
-  const { dependencies = {}, optionalDependencies = {} } = JSON.parse(
-    readFileSync(join(folder, 'package.json'), 'utf8'),
-  ) as Partial<Record<'dependencies' | 'optionalDependencies', Record<string, string>>>;
-  for (const name of Object.keys({ ...dependencies, ...optionalDependencies })) {
+  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
+  const { dependencies, optionalDependencies, peerDependencies = {}, peerDependenciesMeta = {} } = manifest;
+  const peers = Object.keys(peerDependencies).filter((name) => peerDependenciesMeta[name]?.optional !== true);
+  for (const name of [...Object.keys({ ...dependencies, ...optionalDependencies }), ...peers]) {
     const at = folderOf(name, folder);
     // One that is optional may be missing.
     if (at === null || found.has(at)) continue;
