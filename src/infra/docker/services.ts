@@ -12,7 +12,9 @@ export const GRACE_MS = 2 * timeout('tearDown');
 export interface SwarmTask {
   ServiceID: string;
   NodeID: string;
-  Status: { State: string; Err?: string };
+  CreatedAt: string;
+  /** `Timestamp` is that of its last change. */
+  Status: { State: string; Timestamp: string; Err?: string };
 }
 
 /**

@@ -65,3 +65,35 @@ it('refuses a Swarm in which another campaign has its workers', async () => {
   const refused = startSwarmWorkers(swarm({ isTaken: true }).engine, workers, new Cleanup(), () => undefined);
   await expect(refused).rejects.toMatchObject({ code: 'SWARM_TAKEN' });
 });
+
+/** Tasks of a node, a minute apart, each with its state and the seconds after which it got that. */
+function tasksOf(node: string, ...tasks: [state: string, seconds: number][]) {
+  return tasks.map(([State, seconds], index) => ({
+    NodeID: node,
+    CreatedAt: new Date(index * 60_000).toISOString(),
+    Status: {
+      State,
+      Timestamp: new Date(index * 60_000 + seconds * 1000).toISOString(),
+      ...(State === 'failed' && { Err: 'task: non-zero exit (3)' }),
+    },
+  }));
+}
+
+const LOOPS = tasksOf('node1', ['failed', 6], ['failed', 6], ['failed', 6], ['ready', 0]);
+
+it.each([
+  ['the only node fails at each start', LOOPS, 'WORKERS_GONE'],
+  ['another node works', [...LOOPS, ...tasksOf('node2', ['running', 1])], undefined],
+  ['it has failed twice', LOOPS.slice(1), undefined],
+  [
+    'one of its workers lasted',
+    tasksOf('node1', ['failed', 6], ['failed', 50], ['failed', 6], ['ready', 0]),
+    undefined,
+  ],
+  ['its fourth worker runs', tasksOf('node1', ['failed', 6], ['failed', 6], ['failed', 6], ['running', 6]), undefined],
+])('decides whether to go on waiting where %s', async (_what, tasks, code) => {
+  const { docker } = swarm().engine;
+  Object.assign(docker, { listTasks: () => Promise.resolve(tasks), listContainers: () => Promise.resolve([]) });
+  const check = await startSwarmWorkers({ docker }, workers, new Cleanup(), () => undefined);
+  expect(await check().catch((error: { code: string }) => error.code)).toBe(code);
+});

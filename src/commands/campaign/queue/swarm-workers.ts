@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { EnvironmentError } from '../../../core/errors.js';
 import type { Cleanup } from '../../../core/cleanup.js';
+import { lastLogLines } from '../../../infra/docker/container-log.js';
 import { DEFAULT_SOCKET } from '../../../infra/docker/endpoint.js';
 import type { Engine } from '../../../infra/docker/engine.js';
 import { statusOf } from '../../../infra/docker/engine-errors.js';
@@ -17,6 +18,10 @@ import { GRACE_MS, removeService, type SwarmTask } from '../../../infra/docker/s
 /** One name in a Swarm: a second campaign would put a second stack on each node, and both would measure that. */
 const SERVICE = 'patroni-chaos-workers';
 const NS_PER_MS = 1_000_000;
+/** A node whose worker has failed this often in a row, each time this soon, cannot run one. */
+const FALSE_STARTS = 3;
+const FALSE_START_MS = 30_000;
+const QUOTED_LINES = 15;
 
 export interface SwarmWorkers {
   /** The names of all images that a node needs, that of the worker first. */
@@ -29,7 +34,8 @@ export interface SwarmWorkers {
 
 /**
  * Starts a worker on every node of the Swarm that this engine manages, each with its own node's engine. Swarm restarts
- * a worker that was killed. `cleanup` removes them. Returns a function that reports what keeps nodes from working.
+ * a worker that was killed. `cleanup` removes them. Returns a function that reports what keeps nodes from working,
+ * and that throws EnvironmentError `WORKERS_GONE` once no node can run a worker.
  * @throws EnvironmentError `SWARM_TAKEN` while another campaign has its workers there.
  */
 export async function startSwarmWorkers(
@@ -45,11 +51,33 @@ export async function startSwarmWorkers(
   cleanup.add('the workers in the Swarm', () => removeService(docker, id));
   const told = new Set<string>();
   return async () => {
-    for (const problem of await problemsOf(docker, id, workers.images).catch(() => [])) {
+    // The workers go on while the manager does not answer.
+    const tasks = (await docker.listTasks({ filters: { service: [id] } }).catch(() => [])) as SwarmTask[];
+    for (const problem of await problemsOf(docker, tasks, workers.images).catch(() => [])) {
       if (!told.has(problem)) notify(problem);
       told.add(problem);
     }
+    const byNode = [...Map.groupBy(tasks, ({ NodeID }) => NodeID).values()];
+    if (byNode.length > 0 && byNode.every(cannotStart)) throw await describeFalseStarts(docker, id);
   };
+}
+
+/** Swarm creates a node's next task as soon as one has failed, so the newest one tells nothing yet. */
+function cannotStart(tasks: readonly SwarmTask[]): boolean {
+  const sorted = tasks.toSorted((a, b) => Date.parse(a.CreatedAt) - Date.parse(b.CreatedAt));
+  const isFalseStart = ({ CreatedAt, Status: { Err, Timestamp } }: SwarmTask): boolean =>
+    Err !== undefined && Date.parse(Timestamp) - Date.parse(CreatedAt) < FALSE_START_MS;
+  const last = sorted.slice(-FALSE_STARTS - 1, -1);
+  return last.length === FALSE_STARTS && last.every(isFalseStart) && sorted.at(-1)?.Status.State !== 'running';
+}
+
+/** Quotes the last worker on this engine, since its output goes with the service. */
+async function describeFalseStarts(docker: Docker, service: string): Promise<EnvironmentError> {
+  const filters = { label: [`com.docker.swarm.service.id=${service}`], status: ['exited'] };
+  const [last] = await docker.listContainers({ all: true, filters });
+  const lines = last ? await lastLogLines(docker, last.Id, QUOTED_LINES) : [];
+  const message = `on every node, the worker has failed ${FALSE_STARTS} times at its start`;
+  return new EnvironmentError([message, ...lines].join('\n  '), { code: 'WORKERS_GONE' });
 }
 
 /** The same for each worker on a node, and not the node's own: see ownerState in docker/labels.ts. */
@@ -88,8 +116,7 @@ async function referenceOf(docker: Docker, name: string): Promise<string> {
   return RepoDigests.find((digest) => !digest.startsWith('patroni-chaos/')) ?? Id;
 }
 
-async function problemsOf(docker: Docker, service: string, images: readonly string[]): Promise<string[]> {
-  const tasks = (await docker.listTasks({ filters: { service: [service] } })) as SwarmTask[];
+async function problemsOf(docker: Docker, tasks: readonly SwarmTask[], images: readonly string[]): Promise<string[]> {
   const failed = tasks.filter(({ Status }) => Status.Err);
   if (failed.length === 0) return [];
   const nodes = (await docker.listNodes()) as { ID: string; Description: { Hostname: string } }[];
