@@ -32,12 +32,27 @@ export function packageRoot(): string {
   return found;
 }
 
-let manifest: { version: string } | undefined;
+interface Manifest {
+  version: string;
+  engines: { node: string };
+}
 
-/** The version of this package. Read once: an upgrade during a long command does not change the code that runs. */
+let manifest: Manifest | undefined;
+
+/** Read once: an upgrade during a long command does not change the code that runs. */
+function readManifest(): Manifest {
+  manifest ??= JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as Manifest;
+  return manifest;
+}
+
+/** The version of this package. */
 export function packageVersion(): string {
-  manifest ??= JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string };
-  return manifest.version;
+  return readManifest().version;
+}
+
+/** The oldest release of Node that runs this package: "26". */
+export function requiredNodeMajor(): string {
+  return readManifest().engines.node.replace('>=', '');
 }
 
 /** The folder of the scenarios that come with the package. */

@@ -20,6 +20,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 const PYPI_VARIABLE = 'PATRONI_CHAOS_PYPI_MIRROR';
 const CONDA_VARIABLE = 'PATRONI_CHAOS_CONDA_MIRROR';
+/** Node is for the image of a worker, since Debian's is too old for this package. */
+const SOURCES = { ...RELEASE_SOURCES, nodejs: 'conda-forge' } as const;
 
 /**
  * Returns the name of an image that has this release in /fetched. It is fetched once, and serves every stack.
@@ -28,7 +30,7 @@ const CONDA_VARIABLE = 'PATRONI_CHAOS_CONDA_MIRROR';
  */
 export async function fetchRelease(
   engine: Engine,
-  program: keyof typeof RELEASE_SOURCES,
+  program: keyof typeof SOURCES,
   release: string,
   { log, signal }: Pick<ImageOptions, 'log' | 'signal'>,
 ): Promise<string> {
@@ -38,7 +40,7 @@ export async function fetchRelease(
   if (await hasImage(engine, name)) return name;
   const mirrors = {
     pypi: await findPypiMirror(),
-    conda: program === 'postgresql' ? await findCondaMirror() : undefined,
+    conda: SOURCES[program] === 'conda-forge' ? await findCondaMirror() : undefined,
   };
   const { names } = await ensureImages(engine, { targets: ['patroni'], log, signal });
   const context = await withParts(target, names.patroni, [
@@ -55,15 +57,16 @@ export async function fetchRelease(
       },
     },
   ]);
-  log?.(`fetching ${program} ${release} from ${RELEASE_SOURCES[program]}`);
+  log?.(`fetching ${program} ${release} from ${SOURCES[program]}`);
   await requireDebianMirror(engine, names.patroni);
   try {
     await buildImage(engine, { target, name, context, suite: DEFAULT_SUITE, signal });
   } catch (cause) {
     if (!(cause instanceof EnvironmentError) || cause.code !== 'IMAGE_BUILD_FAILED') throw cause;
+    const instead = program in RELEASE_SOURCES ? ` --versions ${program}=${DEFAULT_SUITE} needs only Debian.` : '';
     const hint =
-      'Containers must reach PyPI, and conda-forge for PostgreSQL, through a proxy if there is one. ' +
-      `${PYPI_VARIABLE} and ${CONDA_VARIABLE} name mirrors. --versions ${program}=${DEFAULT_SUITE} needs only Debian.`;
+      'Containers must reach PyPI, and conda-forge for PostgreSQL or Node, through a proxy if there is one. ' +
+      `${PYPI_VARIABLE} and ${CONDA_VARIABLE} name mirrors.${instead}`;
     throw new EnvironmentError(cause.message, { code: cause.code, hint, cause });
   }
   return name;

@@ -5,7 +5,9 @@ import { imageName, tagOf } from './build-context.js';
 import { ensureImages, hasImage, type ImageOptions } from './images.js';
 import { packInstalled } from './installed-package.js';
 import { DEFAULT_SUITE } from '../../core/packages.js';
+import { requiredNodeMajor } from '../../core/paths.js';
 import { withParts, type ImagePart } from './parts.js';
+import { fetchRelease } from './releases.js';
 
 type Progress = Pick<ImageOptions, 'log' | 'signal'>;
 
@@ -15,14 +17,17 @@ const install = (packages: string) =>
 /**
  * The image of a worker: this package as it is installed here, with Node and the programs that it calls. Its name
  * changes with its content. Builds it if it is missing.
- * @throws EnvironmentError as ensureImages
+ * @throws EnvironmentError as ensureImages and fetchRelease
  */
 export async function ensureWorkerImage(engine: Engine, progress: Progress = {}): Promise<string> {
   const { archive, main } = await packInstalled();
+  const node = await fetchRelease(engine, 'nodejs', requiredNodeMajor(), progress);
   const folder = '/opt/patroni-chaos';
   return ensureOnTools(engine, 'worker', progress, {
     lines: [
-      install('nodejs docker-cli docker-compose'),
+      install('docker-cli docker-compose'),
+      `COPY --from=${node} /fetched/ /opt/`,
+      'RUN ln -s /opt/node/bin/node /usr/local/bin/',
       `ADD package.tar ${folder}/`,
       `ENTRYPOINT ["node", "${folder}/${main}"]`,
     ],
