@@ -23,6 +23,17 @@ const CONDA_VARIABLE = 'PATRONI_CHAOS_CONDA_MIRROR';
 /** Node is for the image of a worker, since Debian's is too old for this package. */
 const SOURCES = { ...RELEASE_SOURCES, nodejs: 'conda-forge' } as const;
 
+/** The image that `fetchRelease` builds, and the script after which it is named. */
+export function describeRelease(
+  program: keyof typeof SOURCES,
+  release: string,
+): Record<'script' | 'target' | 'name', string> {
+  const script = readVersionScript('fetch');
+  const target = `release-${program}`;
+  const name = imageName(target, `${release}-${tagOf(createHash('sha256').update(script).digest('hex'))}`);
+  return { script, target, name };
+}
+
 /**
  * Returns the name of an image that has this release in /fetched. It is fetched once, and serves every stack.
  * @throws UsageError `VERSION_REFUSED` for an unknown release; EnvironmentError as buildImage and
@@ -34,9 +45,7 @@ export async function fetchRelease(
   release: string,
   { log, signal }: Pick<ImageOptions, 'log' | 'signal'>,
 ): Promise<string> {
-  const script = readVersionScript('fetch');
-  const target = `release-${program}`;
-  const name = imageName(target, `${release}-${tagOf(createHash('sha256').update(script).digest('hex'))}`);
+  const { script, target, name } = describeRelease(program, release);
   if (await hasImage(engine, name)) return name;
   const mirrors = {
     pypi: await findPypiMirror(),

@@ -7,9 +7,12 @@ import { packInstalled } from './installed-package.js';
 import { DEFAULT_SUITE } from '../../core/packages.js';
 import { requiredNodeMajor } from '../../core/paths.js';
 import { withParts, type ImagePart } from './parts.js';
-import { fetchRelease } from './releases.js';
+import { describeRelease, fetchRelease } from './releases.js';
 
 type Progress = Pick<ImageOptions, 'log' | 'signal'>;
+
+/** `fetch` provides the images that the lines copy from. An engine that has the result needs none of them. */
+type Addition = ImagePart & { fetch?: () => Promise<unknown> };
 
 const install = (packages: string) =>
   `RUN apt-get update && apt-get install ${packages} && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin`;
@@ -21,12 +24,13 @@ const install = (packages: string) =>
  */
 export async function ensureWorkerImage(engine: Engine, progress: Progress = {}): Promise<string> {
   const { archive, main } = await packInstalled();
-  const node = await fetchRelease(engine, 'nodejs', requiredNodeMajor(), progress);
+  const node = requiredNodeMajor();
   const folder = '/opt/patroni-chaos';
   return ensureOnTools(engine, 'worker', progress, {
+    fetch: () => fetchRelease(engine, 'nodejs', node, progress),
     lines: [
       install('docker-cli docker-compose'),
-      `COPY --from=${node} /fetched/ /opt/`,
+      `COPY --from=${describeRelease('nodejs', node).name} /fetched/ /opt/`,
       'RUN ln -s /opt/node/bin/node /usr/local/bin/',
       `ADD package.tar ${folder}/`,
       `ENTRYPOINT ["node", "${folder}/${main}"]`,
@@ -41,11 +45,12 @@ export function ensureEngineImage(engine: Engine, progress: Progress = {}): Prom
 }
 
 /** An image on top of `tools`, named after its content. */
-async function ensureOnTools(engine: Engine, target: string, progress: Progress, part: ImagePart): Promise<string> {
+async function ensureOnTools(engine: Engine, target: string, progress: Progress, part: Addition): Promise<string> {
   const { names } = await ensureImages(engine, { targets: ['tools'], ...progress });
   const context = await withParts(target, names.tools, [part]);
   const name = imageName(target, tagOf(createHash('sha256').update(context).digest('hex')));
   if (await hasImage(engine, name)) return name;
+  await part.fetch?.();
   await buildImage(engine, { target, name, context, suite: DEFAULT_SUITE, ...progress });
   return name;
 }
