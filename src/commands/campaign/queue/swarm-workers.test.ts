@@ -95,5 +95,5 @@ it.each([
   const { docker } = swarm().engine;
   Object.assign(docker, { listTasks: () => Promise.resolve(tasks), listContainers: () => Promise.resolve([]) });
   const check = await startSwarmWorkers({ docker }, workers, new Cleanup(), () => undefined);
-  expect(await check().catch((error: { code: string }) => error.code)).toBe(code);
+  expect(await check().catch((error: unknown) => (error as { code: string }).code)).toBe(code);
 });
