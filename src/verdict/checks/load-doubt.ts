@@ -6,6 +6,8 @@ import type { Doubt } from './result.js';
 import { couldNotKeepUp } from '../measure/harness/machine.js';
 import { durationOf, overlapMs, totalOf, type Interval } from '../../core/interval.js';
 import { MEMBER_TIMEOUT_MS, delayOfAbsence, type Delay } from '../measure/harness/delay.js';
+import { listStarvedLogins } from '../measure/harness/starved-logins.js';
+import { subtract } from '../measure/outage/record.js';
 
 /** A timer that a stall has run down fires at the latest this long after the stall. */
 const AFTERMATH_MS = 5000;
@@ -57,7 +59,9 @@ function measureCostMs({ during, workMs = 0 }: Delay, analysis: Analysis): numbe
   const measureMs = (times: readonly Interval[]): number =>
     times.reduce((sum, time) => sum + during.reduce((own, one) => own + overlapMs(time, one), 0), 0);
   const { stalls, doubtfulSpells } = analysis.machine;
-  const stalledMs = measureMs(stalls.map((stall) => extendByProxy(stall, analysis)));
+  const starved = listStarvedLogins(analysis.facts, analysis.machine);
+  const extended = stalls.map((stall) => extendByProxy(stall, analysis));
+  const stalledMs = measureMs([...starved, ...starved.reduce((left, one) => subtract(left, one), extended)]);
   return Math.min(totalOf(during), stalledMs + Math.min(workMs, measureMs(doubtfulSpells)));
 }
 
