@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { CampaignResult } from '../../src/commands/campaign/campaign.js';
 import { down, REPORTS, succeed, succeedWithJson } from './support/cli.js';
-import { kubeLabUp, ORDERS, startOn } from './support/kube.js';
+import { kubectl, kubeLabUp, membersOf, ORDERS, startOn } from './support/kube.js';
 import { labDown } from './support/lab.js';
 import { skipWithout } from './support/platform.js';
 import { withReducedLoad } from './support/reduced-load.js';
@@ -13,6 +13,9 @@ it('pods are drilled with --kube', { timeout: 1_500_000 }, async (context) => {
   await skipWithout(context, 'conda');
   context.onTestFinished(() => labDown('short'));
   const lab = await kubeLabUp('short');
+  // A pod that is gone before its Service has followed leaves connections hanging. One that lingers refuses them.
+  for (const { name } of await membersOf(lab, ORDERS))
+    await kubectl(lab, ORDERS, `exec ${name} -- sh -c`, 'echo sleep 4 >> /run/service/patroni/finish');
   await expectFailoverAndBack(startOn(lab, ORDERS, [...LEADER_STOPS, '--allow-faults', 'orders']));
 });
 
