@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 import { scenario } from '../../verdict/judge/testing/cases.js';
 import { ClusterView } from '../observe/view.js';
-import { awaitAnswers, makePatient, outlastOutage, outlastRto } from './outlast-rto.js';
+import { awaitAnswers, awaitLastAnswers, makePatient, outlastOutage, outlastRto } from './outlast-rto.js';
 
 it.each([
   [undefined, '30s', 30_000],
@@ -117,3 +117,16 @@ it("a user's cluster is not broken for longer to measure a miss", async () => {
   await outlastOutage({ ...asked, stack: { ...asked.stack, project: {} as never } }, run.context, true);
   expect(run.endS()).toBe(31);
 });
+
+it.each([
+  ['with-outage', [29_000], 35],
+  ['with-outage', [], 30],
+  ['any', [29_000], 30],
+] as const)(
+  'without an RTO, hungSessions %s and connections since %j end the run at %i s',
+  async (hung, since, endS) => {
+    const run = watch(30_000);
+    await awaitLastAnswers(scenario({}, { hungSessions: hung }), { ...run.context, listUnanswered: () => [...since] });
+    expect(run.endS()).toBe(endS);
+  },
+);

@@ -4,6 +4,7 @@ import { sleep } from '../../core/wait.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { beyondRtoMs } from '../../verdict/checks/limits/objectives.js';
 import { listWritten } from '../../verdict/checks/limits/list-limits.js';
+import { RETRY_MS } from '../../verdict/measure/outage/unanswered.js';
 import { isUpperLimit } from '../../core/comparison.js';
 import type { StepContext } from '../steps/run-steps.js';
 import { DEMOTED_WITHIN_MS, findReactionMs } from '../../scenario/file/worst-case.js';
@@ -118,6 +119,16 @@ export async function awaitAnswers(scenario: Scenario, context: Context, latestM
   const beganMs = clock.now();
   const isAwaited = (startMs: number): boolean => startMs < beganMs && clock.now() < startMs + patienceMs;
   while (clock.now() < latestMs && listUnanswered().some(isAwaited)) await sleep(100, signal);
+}
+
+/** As `awaitAnswers`, after the recovery. A connection that still waits is watched until it counts as hung. */
+export async function awaitLastAnswers(scenario: Scenario, context: Context): Promise<void> {
+  const { clock, signal, listUnanswered } = context;
+  const beganMs = clock.now();
+  await awaitAnswers(scenario, context);
+  const limit = scenario.expect.hungSessions ?? scenario.userOptions?.rtoMs;
+  if (limit === undefined || limit === 'any') return;
+  while (clock.now() < beganMs + RETRY_MS && listUnanswered().some((ms) => ms < beganMs)) await sleep(100, signal);
 }
 
 /**

@@ -30,7 +30,7 @@ export interface Unanswered {
 }
 
 /** After the recovery, TCP and the proxy may take this long for their next attempt. */
-const RETRY_MS = 5000;
+export const RETRY_MS = 5000;
 /** Connections do not notice a recovery at the same instant. */
 const SPREAD_MS = 1000;
 /** How far the time of a line in HAProxy's log may be off. */
