@@ -98,3 +98,16 @@ it('the accepted warnings of a6696469 mean the same', async () => {
   const { request } = storedJson('a6696469', 'drill/request.json') as { request: { accepted: object } };
   expect(await readAcceptances({ acceptFile: [storedPath('a6696469', 'accepted.yaml')] })).toEqual(request.accepted);
 });
+
+it('a game day of c45e3fa0 keeps its request, and a later one is compared with it', async () => {
+  const path = join(mkdtempSync(join(tmpdir(), 'released-')), '20260101T000000Z-1');
+  cpSync(storedPath('c45e3fa0', 'drill'), path, { recursive: true });
+  const stored = storedJson('c45e3fa0', 'drill/request.json') as { request: object };
+  writeFileSync(join(path, 'request.json'), JSON.stringify({ ...stored, directory: process.cwd() }));
+  expect(await readRequest(path, 'drill')).toMatchObject(stored.request);
+
+  const result = storedJson('c45e3fa0', 'drill/drill.json') as AuditResult;
+  const { cluster = '', place = '' } = result.record ?? {};
+  const later = join(path, '..', '20990101T000000Z-1');
+  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(result);
+});

@@ -38,7 +38,12 @@ it.each(findStored('run.json'))('the result %s/%s keeps every value', (release, 
   expect(openResult(release, file)).toMatchObject(storedJson(release, file) as object);
 });
 
-it.each(findStored('run.json'))('the result %s/%s keeps its single outages and its worst case', (release, file) => {
+// Later results have these figures only in `outages`.
+const WITH_TIMINGS = findStored('run.json').filter(
+  ([release]) => RELEASES.indexOf(release) < RELEASES.indexOf('c45e3fa0'),
+);
+
+it.each(WITH_TIMINGS)('the result %s/%s keeps its single outages and its worst case', (release, file) => {
   const { writeOutage, otherWriteOutages = [], worstCase } = (storedJson(release, file) as StoredResult).timings;
   const result = openResult(release, file);
   expect(listWriteOutages(result)).toEqual([writeOutage ?? [], otherWriteOutages].flat());

@@ -16,6 +16,7 @@ export const RELEASES: readonly string[] = [
   '10c6b741',
   '8f677a18',
   '806aae7a',
+  'c45e3fa0',
 ];
 
 export function storedPath(release: string, file: string): string {

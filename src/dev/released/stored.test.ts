@@ -125,8 +125,7 @@ it('the campaigns of all releases form one trend', async () => {
   const reports = mkdtempSync(join(tmpdir(), 'released-'));
   for (const release of RELEASES)
     cpSync(storedPath(release, 'campaign.json'), join(reports, 'small', 'campaigns', release, 'campaign.json'));
-  // The newest one passed with --rto, which 0.16.0 has retracted.
-  expect((await reportCommand([reports], {})).exitCode).toBe(2);
+  expect((await reportCommand([reports], {})).exitCode).toBe(0);
   const rows = readFileSync(join(reports, 'index.md'), 'utf8').match(
     /^\| 20.* \| [\d.]+ s \| [\d.]+ s \|.*Patroni 4/gm,
   );
@@ -146,6 +145,18 @@ it("a run of 806aae7a keeps its pass, its worst case and the user's names of the
   const { before, now } = await judgeAgain('806aae7a', 'limits');
   expect(now).toMatchObject({
     nodeNames: { patroni1: 'db1', patroni2: 'db2', patroni3: 'db3' },
+    outages: before.outages,
+  });
+});
+
+it.for([
+  ['limits', 0],
+  ['drill/runs/patroni-killed', 1],
+  ['drill/runs/lead-returns', 0],
+] as const)('the run %s of c45e3fa0 keeps the verdict of each check, and its outages', async ([folder, exitCode]) => {
+  const { before, now } = await judgeAgain('c45e3fa0', folder, exitCode);
+  expect(now).toMatchObject({
+    checks: before.checks.map(({ name, verdict }) => ({ name, verdict })),
     outages: before.outages,
   });
 });
