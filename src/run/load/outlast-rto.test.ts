@@ -125,8 +125,8 @@ it.each([
 ] as const)(
   'without an RTO, hungSessions %s and connections since %j end the run at %i s',
   async (hung, since, endS) => {
-    const run = watch(30_000);
-    await awaitLastAnswers(scenario({}, { hungSessions: hung }), { ...run.context, listUnanswered: () => [...since] });
+    const run = watch(30_000, undefined, () => [...since]);
+    await awaitLastAnswers(scenario({}, { hungSessions: hung }), run.context);
     expect(run.endS()).toBe(endS);
   },
 );
