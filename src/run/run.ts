@@ -47,7 +47,7 @@ import { keepApart } from './state/keep-apart.js';
 import { listLastingParameters } from './steps/change.js';
 import { followNewLeaders } from './state/new-leaders.js';
 import { awaitPreemption } from './steps/await-preemption.js';
-import { areWritesDown, awaitLastAnswers, findMeasuredUntilMs, outlastOutage, outlastRto } from './load/outlast-rto.js';
+import { areWritesDown, awaitAnswers, findMeasuredUntilMs, outlastOutage, outlastRto } from './load/outlast-rto.js';
 import { createAimer } from './steps/aim.js';
 import { VerdictFollower } from './steps/follow-verdict.js';
 import { maskScenario } from '../scenario/file/mask.js';
@@ -257,7 +257,7 @@ class Run implements RunState {
     await awaitRoutes(safeRoutes(scenario.stack, cluster.topology), this.view, 'routes', context);
     await sleep(scenario.after.ms, this.signal);
     if (isWhole && (await awaitLateOutage(scenario, patient, wholeMs))) isWhole = await awaitRecovered();
-    if (isWhole) await awaitLastAnswers(scenario, patient);
+    if (isWhole) await awaitAnswers(scenario, patient);
     await readNewLeader?.();
     const settledMs = clock.now();
     for (const part of parts) await part.beforeDrain?.(loaded);

@@ -2,9 +2,10 @@ import { Duration } from '../../core/duration.js';
 import { timeout } from '../../core/timeouts.js';
 import { sleep } from '../../core/wait.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { beyondRtoMs } from '../../verdict/checks/limits/objectives.js';
+import { beyondRtoMs, listOptionLimits } from '../../verdict/checks/limits/objectives.js';
 import { listWritten } from '../../verdict/checks/limits/list-limits.js';
-import { RETRY_MS } from '../../verdict/measure/outage/unanswered.js';
+import { STEADY_MS } from '../../verdict/measure/outage/recovery.js';
+import { findConnectionExpectation, RETRY_MS } from '../../verdict/measure/outage/unanswered.js';
 import { isUpperLimit } from '../../core/comparison.js';
 import type { StepContext } from '../steps/run-steps.js';
 import { DEMOTED_WITHIN_MS, findReactionMs } from '../../scenario/file/worst-case.js';
@@ -79,22 +80,26 @@ export function areWritesDown(view: ClusterView, sinceMs: number, routes?: reado
   return listLastWritesMs(view, routes).some((ms) => ms <= sinceMs);
 }
 
+/** The numbers of the sessions of each route's pool. */
+function listWriters({ load }: Scenario, view: ClusterView): number[] {
+  const { sessions, numbersApart } = ROUTE_LOAD;
+  const ofRoutes = view.extraRoutes.flatMap((_name, index) =>
+    [...Array(sessions).keys()].map((slot) => (index + 1) * numbersApart + slot),
+  );
+  return [...Array(load.writers).keys(), ...ofRoutes];
+}
+
 /**
  * After a failover, lets the fault last until each session and each client has written again, or the limit is over. The
  * pool of a client cannot be seen, so with a limit for clients the fault always lasts that long.
  */
 export async function outlastRto(scenario: Scenario, context: Context): Promise<void> {
-  const { view, clock, signal } = context;
-  const { load, clients, testFunctions, stack } = scenario;
+  const { view, clock } = context;
+  const { clients, testFunctions, stack } = scenario;
   const beganMs = clock.now();
   const patienceMs = outlast(findUsersLimitMs(scenario), scenario);
   const endMs = view.lastFaultAt + patienceMs;
-  const latestMs = stack.project ? endMs : Infinity;
-  const { sessions, numbersApart } = ROUTE_LOAD;
-  const ofRoutes = view.extraRoutes.flatMap((_name, index) =>
-    [...Array(sessions).keys()].map((slot) => (index + 1) * numbersApart + slot),
-  );
-  const writers = [...Array(load.writers).keys(), ...ofRoutes];
+  const writers = listWriters(scenario, view);
   const sinceMs = Math.max(view.lastFaultAt, view.leaderChangedAt);
   const mayPoolHang =
     (clients ?? testFunctions) !== undefined &&
@@ -106,29 +111,63 @@ export async function outlastRto(scenario: Scenario, context: Context): Promise<
     ...writers.map((writer) => view.lastWriteOf.get(writer) ?? 0).filter((ms) => ms <= sinceMs),
     ...[...view.lastOfClient.values()].filter((ms) => ms <= beganMs),
   ];
-  const isAwaited = (downMs: number): boolean => clock.now() < Math.min(latestMs, Math.max(endMs, downMs + patienceMs));
-  while (listDownMs().some(isAwaited)) await sleep(100, signal);
-  await awaitAnswers(scenario, context, latestMs);
+  await awaitAnswers(scenario, context, {
+    isSilent: (nowMs) => listDownMs().some((downMs) => nowMs < Math.max(endMs, downMs + patienceMs)),
+    latestMs: stack.project ? endMs : Infinity,
+  });
 }
 
-/** Waits until each connection without a timeout that waits now has its answer, or has waited beyond the RTO. */
-export async function awaitAnswers(scenario: Scenario, context: Context, latestMs = Infinity): Promise<void> {
-  const { clock, signal, listUnanswered } = context;
-  const { hungSessions } = scenario.expect;
-  const patienceMs = outlast(isUpperLimit(hungSessions) ? hungSessions.value : scenario.userOptions?.rtoMs, scenario);
-  const beganMs = clock.now();
-  const isAwaited = (startMs: number): boolean => startMs < beganMs && clock.now() < startMs + patienceMs;
-  while (clock.now() < latestMs && listUnanswered().some(isAwaited)) await sleep(100, signal);
+interface Awaited {
+  /** Whether a sender that has had no answer yet can still meet its limit. */
+  isSilent?: (nowMs: number) => boolean;
+  latestMs?: number;
 }
 
-/** As `awaitAnswers`, after the recovery. A connection that still waits is watched until it counts as hung. */
-export async function awaitLastAnswers(scenario: Scenario, context: Context): Promise<void> {
+/**
+ * The one wait for the clients' answers, before a heal and after the recovery. It lasts while a writer is refused, or a
+ * connection without a timeout waits, and ends for each of them once the judge can tell that it has missed its limit.
+ */
+export async function awaitAnswers(scenario: Scenario, context: Context, awaited: Awaited = {}): Promise<void> {
+  const { isSilent, latestMs = Infinity } = awaited;
   const { clock, signal, listUnanswered } = context;
-  const beganMs = clock.now();
-  await awaitAnswers(scenario, context);
-  const limit = scenario.expect.hungSessions ?? scenario.userOptions?.rtoMs;
-  if (limit === undefined || limit === 'any') return;
-  while (clock.now() < beganMs + RETRY_MS && listUnanswered().some((ms) => ms < beganMs)) await sleep(100, signal);
+  const isRefused = followRefusals(scenario, context);
+  const rto = listOptionLimits(scenario, undefined).find(({ subject }) => subject === 'writeOutage');
+  const expected = findConnectionExpectation(scenario.expect, rto);
+  const isJudged = expected !== undefined && expected !== 'any';
+  const patienceMs = outlast(isUpperLimit(expected) ? expected.value : undefined, scenario);
+  let downUntilMs = clock.now();
+  for (let nowMs = downUntilMs; nowMs < latestMs; nowMs = clock.now()) {
+    const isDown = isRefused(nowMs) || isSilent?.(nowMs);
+    if (isDown) downUntilMs = nowMs;
+    // A connection counts as hung only if it still waits a while after the others are back.
+    const isWaiting = (startMs: number): boolean =>
+      startMs < downUntilMs && nowMs < Math.max(startMs + patienceMs, downUntilMs + RETRY_MS);
+    if (!isDown && !(isJudged && listUnanswered().some(isWaiting))) return;
+    await sleep(100, signal);
+  }
+}
+
+/**
+ * Returns a function that tells whether writers are being refused, and have not yet been for longer than the limit.
+ * Writers that compete for too few connections fail in turn, so one that has failed again is watched a little longer.
+ */
+function followRefusals(scenario: Scenario, { view, clock }: Context): (nowMs: number) => boolean {
+  const patienceMs = outlast(findUsersLimitMs(scenario), scenario);
+  const writers = listWriters(scenario, view);
+  const sinceMs = Math.max(view.lastFaultAt, view.leaderChangedAt);
+  const lastStartMs = clock.now() + patienceMs;
+  let fromMs = Infinity;
+  return (nowMs) => {
+    const startsMs = writers.flatMap((writer) => {
+      const refusal = view.lastRefusalOf.get(writer);
+      if (!refusal) return [];
+      const isBack = (view.lastWriteOf.get(writer) ?? 0) > refusal.afterMs;
+      const mayRecur = refusal.afterMs > sinceMs && nowMs - refusal.toMs < STEADY_MS;
+      return isBack && !mayRecur ? [] : refusal.fromMs;
+    });
+    fromMs = startsMs.length === 0 ? Infinity : Math.min(fromMs, ...startsMs);
+    return fromMs < lastStartMs && nowMs < fromMs + patienceMs;
+  };
 }
 
 /**

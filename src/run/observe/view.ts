@@ -1,8 +1,15 @@
-import type { HistoryEvent, ProxyServer } from '../../history/events.js';
+import type { Interval } from '../../core/interval.js';
+import type { HistoryEvent, ProxyServer, Write } from '../../history/events.js';
 import { awaitsOldLeader } from '../../verdict/model/strict-mode.js';
 import { isRefusedByReplica } from '../../verdict/measure/routes/misroutes.js';
 import { isOfLoad } from '../../history/route.js';
 import { membersAt } from '../../cluster/components/sites.js';
+
+/** The failed writes of one session, without a success between them. */
+export interface Refusal extends Interval {
+  /** The session's last success before them; 0 if it had none. */
+  afterMs: number;
+}
 
 /** The current state that the runner needs to drive a scenario, derived from the events. */
 export class ClusterView {
@@ -18,6 +25,8 @@ export class ClusterView {
   lastWrite: { t: number; node: string; timeline: number } | null = null;
   /** When each session, on any route, last had a write acknowledged, by its number. */
   readonly lastWriteOf = new Map<number, number>();
+  /** The latest failures of each session, by its number. */
+  readonly lastRefusalOf = new Map<number, Refusal>();
   /** When each driver or service last had a request answered well, by its name. */
   readonly lastOfClient = new Map<string, number>();
   /** The members whose PostgreSQL did not answer its last probe. */
@@ -80,6 +89,7 @@ export class ClusterView {
       }
     }
     if (event.kind === 'write' && event.outcome === 'ok') this.lastWriteOf.set(event.writer, event.t);
+    if (event.kind === 'write' && event.outcome !== 'ok') this.followRefusal(event);
     if (event.kind === 'write' && event.outcome === 'ok' && isOfLoad(event)) {
       this.lastWrite = { t: event.t, node: event.node ?? '', timeline: event.timeline ?? 0 };
       this.firstWriteAt ??= event.t;
@@ -91,4 +101,9 @@ export class ClusterView {
     if (event.kind === 'write' && event.outcome === 'ok' && event.route !== undefined)
       this.lastOnRoute.set(event.route, { t: event.t, node: event.node ?? '' });
   };
+
+  private followRefusal({ writer, t }: Write): void {
+    const [earlier, afterMs] = [this.lastRefusalOf.get(writer), this.lastWriteOf.get(writer) ?? 0];
+    this.lastRefusalOf.set(writer, { afterMs, fromMs: earlier?.afterMs === afterMs ? earlier.fromMs : t, toMs: t });
+  }
 }

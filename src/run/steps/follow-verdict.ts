@@ -24,6 +24,7 @@ export class VerdictFollower {
   private reactsUntilMs = 0;
   private lookedMs = Number.NEGATIVE_INFINITY;
   private hasFailed = false;
+  private hasAnswers = false;
 
   constructor(
     private readonly scenario: Scenario,
@@ -50,16 +51,18 @@ export class VerdictFollower {
     this.movedMs = Math.max(this.movedMs, event.t + provingMs);
   };
 
-  /** Whether nothing moves any more, and the run has failed whatever may still come. */
+  /** Whether nothing moves any more, the run has failed whatever may still come, and no node may still rejoin. */
   readonly isDecided = async (): Promise<boolean> => {
     const nowMs = this.clock.now();
     if (this.copying.size > 0) return false;
     if (nowMs < Math.max(this.reactsUntilMs, this.movedMs + this.timers.loopWaitMs + QUIET_MS)) return false;
-    if (this.hasFailed || nowMs - this.lookedMs < EVERY_MS) return this.hasFailed;
+    if (nowMs - this.lookedMs < EVERY_MS) return this.hasAnswers;
     this.lookedMs = nowMs;
-    const { hasFailedAlready } = await import('../../verdict/checks/failed-already.js');
-    this.hasFailed = hasFailedAlready(this.scenario, this.history.events);
-    return this.hasFailed;
+    const { hasFailedAlready, isRejoinOpen } = await import('../../verdict/checks/failed-already.js');
+    const { events } = this.history;
+    this.hasFailed ||= hasFailedAlready(this.scenario, events);
+    this.hasAnswers = this.hasFailed && !isRejoinOpen(this.scenario, events, nowMs);
+    return this.hasAnswers;
   };
 }
 

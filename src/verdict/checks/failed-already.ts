@@ -4,6 +4,7 @@ import { analyse } from './analyse.js';
 import { CHECKS, hasTag } from './index.js';
 import { isStuckUnderAnyLoad } from './kinds/rejoin.js';
 import { phaseStart } from '../measure/events/facts.js';
+import { RECOVERED_MS } from '../measure/outage/downtime.js';
 import { runCheck } from './run-check.js';
 
 /** Whether a run that is still going on has missed a limit beyond doubt. Its history is judged as if it had broken off. */
@@ -16,4 +17,12 @@ export function hasFailedAlready(scenario: Scenario, events: readonly HistoryEve
   return CHECKS.filter(({ name }) => hasTag(name, 'ends-run')).some((definition) =>
     views.some((view) => runCheck(definition, view)?.verdict === 'fail'),
   );
+}
+
+/** Whether writes are back, and the healed node may still rejoin. A slow shutdown shows no progress for up to a minute. */
+export function isRejoinOpen(scenario: Scenario, events: readonly HistoryEvent[], nowMs: number): boolean {
+  const analysis = analyse(scenario, events);
+  const { node, healedMs, streaming, leads } = analysis.rejoin;
+  if (node === null || healedMs === null || streaming || leads || isStuckUnderAnyLoad(analysis)) return false;
+  return nowMs - (analysis.facts.acks.at(-1)?.t ?? -Infinity) < RECOVERED_MS;
 }

@@ -1,6 +1,6 @@
 import { listUnexcusedPlaces, neverAnsweredOf } from '../../measure/drill/hang.js';
 import { compareOutage, pickGravest } from '../compare.js';
-import { findConnectionLimit, listHungConnections } from '../../measure/outage/unanswered.js';
+import { findConnectionExpectation, findConnectionLimit, listHungConnections } from '../../measure/outage/unanswered.js';
 import { defineCheck, fail, inconclusive, pass } from '../check.js';
 import { isCutShort } from '../../measure/outage/downtime.js';
 import { plural } from '../../../core/units.js';
@@ -20,7 +20,7 @@ export const neverAnswered = defineCheck({
   needs: { acknowledgedWrites: true },
   abortCanExplain: isCutShort,
   judge: (analysis) => {
-    const expectation = analysis.scenario.expect.hungSessions ?? analysis.limits.writeOutage?.isOption;
+    const expectation = findConnectionExpectation(analysis.scenario.expect, analysis.limits.writeOutage);
     if (expectation === undefined) return null;
     const { text = '', evidence = [], tried = 0 } = analysis.unanswered ?? {};
     const { count } = neverAnsweredOf(analysis);

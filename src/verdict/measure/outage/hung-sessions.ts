@@ -7,7 +7,7 @@ import { firstIds } from '../events/first-ids.js';
 import { lowerBound } from '../../../core/sorted.js';
 import { STRANDED, strandedAtMs } from '../routes/stranded.js';
 import { durationOf, longest, overlapMs, type Interval } from '../../../core/interval.js';
-import { findClientOutages } from './recovery.js';
+import { addRefusalEnd, listRefusedTimes } from './refused-sessions.js';
 import { ROUTE_LOAD } from '../../../core/connection-bounds.js';
 import type { Facts } from '../events/facts.js';
 import { readOutageOf } from '../reads/read-outage.js';
@@ -76,8 +76,9 @@ export function findPartialOutage(
   const times = { faultMs: facts.firstFaultMs ?? facts.load.fromMs, endMs: facts.load.toMs };
   const measureDrop = (one: Interval): Timer | undefined =>
     isWorstCase ? measureRefusingLeader(one, facts, analysis) : undefined;
+  const sessions = [...Map.groupBy(own, findSlot).values()];
   // A wait for a timer counts however brief it was, since it is longer at another timing.
-  const beyondPort = findClientOutages(own, Infinity, times).filter(
+  const beyondPort = listRefusedTimes(sessions, times).filter(
     (one) =>
       measureDrop(one) !== undefined ||
       durationOf(one) - outages.reduce((sum, outage) => sum + overlapMs(outage, one), 0) > NOTABLE_MS,
@@ -86,15 +87,17 @@ export function findPartialOutage(
   const drop = failing ? measureDrop(failing) : undefined;
   if (failing && durationOf(failing) > (hang ? durationOf(hang) : 0) + (drop && !hang ? 0 : NOTABLE_MS)) {
     const failures = own.filter(({ outcome, t }) => outcome !== 'ok' && t > failing.fromMs && t <= failing.toMs);
-    const text = `some ${pool}s kept failing for ${formatDuration(durationOf(failing))}${drop ? describeDrop(failing, drop) : ''}`;
+    const { end, ...time } = addRefusalEnd(failing, sessions, analysis);
+    const length = `${end ? 'at least ' : ''}${formatDuration(durationOf(time))}`;
+    const text = `some ${pool}s kept failing for ${length}${drop ? describeDrop(failing, drop, end) : ''}`;
     // These failures go on from the failover, whereas a hang ends with a timeout of its own.
     const shared = pool === 'writer' && shareTimers([failing], route);
     return {
       record: {
-        ...recordWait(route.name, failing, firstIds(failures.toReversed())),
+        ...recordWait(route.name, time, firstIds(failures.toReversed())),
         ...shared,
         ...(drop && { timers: [drop], leastMs: 0 }),
-        end: findFreeingHeal([failing], analysis),
+        end,
       },
       isHang: false,
       text,
@@ -112,9 +115,9 @@ export function findPartialOutage(
   return { record, isHang: true, text: text + atWorst };
 }
 
-function describeDrop(failing: Interval, { unusedMs }: Timer): string {
+function describeDrop(failing: Interval, { unusedMs }: Timer, end: OutageEnd | undefined): string {
   const worst = formatDuration(durationOf(failing) + unusedMs);
-  return `${unusedMs > 0 ? `, and at worst for ${worst},` : ''} while HAProxy still sent them to the old leader`;
+  return `${unusedMs > 0 && !end ? `, and at worst for ${worst},` : ''} while HAProxy still sent them to the old leader`;
 }
 
 /** Undefined if the hang ended by itself. With an RTO, the load gives a statement up only once that is over. */

@@ -64,7 +64,7 @@ export interface Recovery {
 export const FIRST_SUCCESSES = 3;
 export const PROOF_REQUESTS = 100;
 /** An outage is over once requests have succeeded for this long. A pool with some bad connections is still down. */
-const STEADY_MS = 2000;
+export const STEADY_MS = 2000;
 const LONGEST_STEADY_MS = 20_000;
 /** No success for this many of the client's usual intervals is an outage, even without an error. */
 const SILENT_INTERVALS = 5;

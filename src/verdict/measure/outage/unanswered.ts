@@ -5,6 +5,7 @@ import { isUpperLimit, type Comparison } from '../../../core/comparison.js';
 import { formatDuration, plural } from '../../../core/units.js';
 import type { ConnectAttempt, EffectiveConfig, ProxyServer, UntimedConnect } from '../../../history/events.js';
 import { configOn, isProxyOf, routeOf } from '../../../history/route.js';
+import type { Expect, Limit } from '../../model/limit.js';
 import type { Analysis } from '../analysis.js';
 import { formatList } from '../../../core/words.js';
 import type { Facts } from '../events/facts.js';
@@ -99,9 +100,21 @@ export interface Hang {
   awaitedDrop?: true;
 }
 
-/** The RTO, which limits the wait of such a connection too. Undefined without one, and for one of 0. */
+/**
+ * What is expected of connections without a timeout: the scenario's `hungSessions`, or else the RTO. Undefined if they
+ * are not judged. `writeOutage` is the limit in force on the write outage.
+ */
+export function findConnectionExpectation(
+  { hungSessions }: Expect,
+  writeOutage: Limit | undefined,
+): Expect['hungSessions'] {
+  if (hungSessions !== undefined || !writeOutage?.isOption) return hungSessions;
+  return isUpperLimit(writeOutage.bound) ? writeOutage.bound : 'with-outage';
+}
+
+/** The limit on the wait of such a connection. Undefined without one, and for one of 0. */
 export function findConnectionLimit({ scenario, limits }: Analysis): Comparison | undefined {
-  const limit = scenario.expect.hungSessions ?? (limits.writeOutage?.isOption && limits.writeOutage.bound);
+  const limit = findConnectionExpectation(scenario.expect, limits.writeOutage);
   return isUpperLimit(limit) && limit.value > 0 ? limit : undefined;
 }
 

@@ -1,7 +1,7 @@
 import type { FaultStage, HistoryEvent, Probe, Write } from '../../../history/events.js';
 import { isOfLoad, isProxyOf, routeOf } from '../../../history/route.js';
 import { isOutage, wasAbandoned } from '../../measure/outage/outage.js';
-import { CANNOT_CONNECT_NOW } from '../../../core/sqlstates.js';
+import { CANNOT_CONNECT_NOW, saysItShutsDown } from '../../../core/sqlstates.js';
 import type { OutageTotals } from '../../measure/results.js';
 import { describeEvent } from '../describe.js';
 import { lsnDistance, type LiveNode, type LiveState } from './state.js';
@@ -138,7 +138,7 @@ function outagesWith(state: LiveState, nowMs: number): OutageTotals {
 
 function foldProbe(state: LiveState, event: Probe): LiveState {
   if (event.outcome !== 'ok') {
-    const role = event.code === CANNOT_CONNECT_NOW ? 'starting' : 'down';
+    const role = saysItShutsDown(event) ? 'stopping' : event.code === CANNOT_CONNECT_NOW ? 'starting' : 'down';
     return withNode(state, event.target, { role, lag: null, lsn: null });
   }
   const role = event.inRecovery === undefined ? '' : event.inRecovery ? 'replica' : 'primary';

@@ -1,5 +1,5 @@
 import type { HistoryEvent, Probe } from '../../../history/events.js';
-import { CANNOT_CONNECT_NOW } from '../../../core/sqlstates.js';
+import { CANNOT_CONNECT_NOW, saysItShutsDown } from '../../../core/sqlstates.js';
 import type { Interval } from '../../../core/interval.js';
 import { isProxyOf, routeOf } from '../../../history/route.js';
 import { byTime } from './event-filter.js';
@@ -134,11 +134,12 @@ function foldProbe(lane: OpenLane, event: Probe): void {
   }
   lane.lastSeenMs = event.t;
   if (event.outcome !== 'ok') {
-    const starting = event.code === CANNOT_CONNECT_NOW;
+    const isStopping = saysItShutsDown(event);
+    const starting = event.code === CANNOT_CONNECT_NOW && !isStopping;
     const detail = event.message ?? event.code ?? '';
     extend(lane, event.t, {
       state: starting ? 'starting' : 'down',
-      label: starting ? 'starting' : 'down',
+      label: isStopping ? 'stopping' : starting ? 'starting' : 'down',
       detail,
     });
     return;

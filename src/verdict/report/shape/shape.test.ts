@@ -34,16 +34,18 @@ describe('lanes', () => {
     ]);
   });
 
-  test('a starting server is told from one that is gone, and a new timeline from the old', () => {
+  test('a starting server is told from one that stops or is gone, and a new timeline from the old', () => {
     const down = { outcome: 'rejected', stage: 'connect' } as const;
     const events = numbered([
       probe(1000),
+      probe(1500, { ...down, code: '57P03', message: 'the database system is shutting down' }),
       probe(2000, { ...down, code: 'ECONNREFUSED' }),
       probe(3000, { ...down, code: '57P03' }),
       probe(4000, { timeline: 2, inRecovery: true }),
     ]);
     expect(lanesOf(events, window).nodes[0]?.segments.map(({ label }) => label)).toEqual([
       'primary TL 1',
+      'stopping',
       'down',
       'starting',
       'replica TL 2',
