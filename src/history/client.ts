@@ -31,6 +31,10 @@ export interface ClientStart extends Base {
   service?: ServiceRecord;
   /** A function that a test measures. Nothing is known of its rows. */
   isFunction?: true;
+  /** The option `readOnly` of a function: the test says that it writes nothing. */
+  isReadOnly?: boolean | undefined;
+  /** Of a function, as in `ServiceRecord`. */
+  usedDatabase?: boolean | undefined;
 }
 
 /** One request of a client, from before it asks its pool for a connection. `t` is when it ended. */
@@ -79,7 +83,7 @@ export interface ClientRead extends Base {
   lateMs?: number | undefined;
 }
 
-/** An error with which a node answered a statement that is not the harness's. Recorded only in runs with a service. */
+/** An error with which a node answered a statement that is not the harness's. Recorded only for a service or a function. */
 export interface StatementError extends Base {
   kind: 'statement-error';
   node: string;

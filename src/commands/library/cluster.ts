@@ -67,6 +67,8 @@ export interface MeasureOptions {
   route?: string | undefined;
   /** How long it may take to recover once the cluster has. Default: `60s`. */
   wait?: string | undefined;
+  /** The function writes nothing, so it may go on succeeding while the database takes no writes. Default: false. */
+  readOnly?: boolean | undefined;
 }
 
 /** A function that is being measured. */

@@ -5,7 +5,7 @@ import { oneOf } from '../../core/nearest.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { FIRST_CLIENT_WRITER } from '../../history/client.js';
-import { FunctionClient } from '../../run/clients/function.js';
+import { FunctionClient, type CalledFunction } from '../../run/clients/function.js';
 import type { RunningClient } from '../../run/clients/running-client.js';
 import { writeScenario } from '../../run/output/write-scenario.js';
 import type { ReadyStack } from '../../run/parts/part.js';
@@ -19,7 +19,11 @@ const OPTIONS = {
   rate: z.number().min(1).max(1000).default(10),
   route: z.string().optional(),
   wait: duration('How long it may take to recover once the cluster has.').optional(),
+  readOnly: z.boolean().optional(),
 };
+
+/** A function that hands its work to a queue gets this long to show a use of the cluster. */
+const USE_WITHIN_MS = 2000;
 
 type Options = z.infer<z.ZodObject<typeof OPTIONS>>;
 
@@ -73,11 +77,10 @@ export class MeasuredFunctions {
   private async startClient(call: (id: number) => unknown, options: Options): Promise<RunningClient> {
     const { run } = this;
     const { scenario } = run.options;
-    const { name, rate, route, wait } = options;
+    const { name, rate, route, wait, readOnly } = options;
     const earlier = [...clientsOf(scenario.clients).map((one) => one.name), ...(scenario.testFunctions ?? [])];
     this.requireFit(options, earlier);
-    // A mistake in the function is the test's own error, with its stack trace. The call also opens its pool.
-    await within(Promise.resolve(1).then(call), `the first call of the function ${name}`, timeout('clientStart'));
+    const first = await this.makeFirstCalls(call, options);
     scenario.testFunctions = [...(scenario.testFunctions ?? []), name];
     await writeScenario(run.directory, scenario);
     // It would load the engine's client with the library.
@@ -87,11 +90,37 @@ export class MeasuredFunctions {
     const client = new RunningClient(
       run,
       { name, route, settings: { rate }, waitMs: wait?.ms ?? DEFAULT_WAIT_MS, place },
-      (listener) => new FunctionClient(run, { name, call, rate, firstId: 2 }, listener),
+      (listener) => new FunctionClient(run, { name, call, rate, isReadOnly: readOnly, ...first }, listener),
     );
     await client.start(this.stack, FIRST_CLIENT_WRITER + place);
     await client.awaitWorking();
     return client;
+  }
+
+  /** Calls the function until the cluster shows a use by it, which is usually once. The first call also opens its pool. */
+  private async makeFirstCalls(
+    call: (id: number) => unknown,
+    { name, readOnly }: Options,
+  ): Promise<Pick<CalledFunction, 'firstId' | 'usedDatabase'>> {
+    const { view, signal } = this.run;
+    let calls = 0;
+    // A mistake in the function is the test's own error, with its stack trace.
+    const callOnce = (): Promise<unknown> =>
+      within(Promise.resolve(++calls).then(call), `the first call of the function ${name}`, timeout('clientStart'));
+    if (readOnly) {
+      await callOnce();
+      return { firstId: calls + 1 };
+    }
+    const { DatabaseUse } = await import('../../run/clients/database-use.js');
+    const members = Object.entries(this.stack.targets.direct).filter(([node]) => !view.silentNodes.has(node));
+    const use = await DatabaseUse.open(members.map(([, target]) => target));
+    try {
+      const pace = { waitMs: USE_WITHIN_MS, intervalMs: 0, signal, isOver: () => false };
+      const usedDatabase = await use.observe(callOnce, pace);
+      return { firstId: calls + 1, usedDatabase };
+    } finally {
+      use.close();
+    }
   }
 
   private requireFit({ name, route }: Options, earlier: readonly string[]): void {
@@ -110,6 +139,8 @@ export class MeasuredFunctions {
     const fault = recorder.events.find(
       (event) => event.t > workingMs && (event.kind === 'fault' || (event.kind === 'step' && event.effect !== 'none')),
     );
-    await client.stopWhenRecovered({ faultMs: fault?.t ?? workingMs, healthyMs: clock.now(), listErrors: () => [] });
+    // The judge needs to see whether those that may be its own come to an end.
+    const listErrors = () => recorder.events.filter((event) => event.kind === 'statement-error');
+    await client.stopWhenRecovered({ faultMs: fault?.t ?? workingMs, healthyMs: clock.now(), listErrors });
   }
 }

@@ -228,7 +228,7 @@ describe('a client is judged by evidence about that client', () => {
     const both = addHarm(harmed, { ...harm, kind: other.kind, victim: other.victim });
     const { clients = [], checks } = judgeRun(setup, both, limits);
     const missed = checks.flatMap((check) => check.limits ?? []).filter(({ verdict }) => verdict !== 'pass');
-    const doubted = clients.filter(({ service, state }) => service?.doubt ?? state === 'unknown');
+    const doubted = clients.filter(({ doubt, state }) => doubt ?? state === 'unknown');
     expect([...missed.map(({ client }) => client), ...doubted.map(({ name }) => name)]).toContain(harm.victim);
   });
 

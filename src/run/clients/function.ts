@@ -1,13 +1,14 @@
 import { inspect } from 'node:util';
 import { EnvironmentError } from '../../core/errors.js';
 import { sleep } from '../../core/wait.js';
+import type { ClientStart } from '../../history/client.js';
 import { clientWriteOf } from '../../scenario/clients/events.js';
 import { LONGEST_TEXT, MOST_REQUESTS, type Request } from '../../scenario/clients/protocol.js';
 import type { TimedRequest } from '../../verdict/measure/outage/find-outages.js';
 import type { RunState } from '../run-state.js';
 import type { ClientProgram, ProgramListener } from './program.js';
 
-export interface CalledFunction {
+export interface CalledFunction extends Pick<ClientStart, 'isReadOnly' | 'usedDatabase'> {
   name: string;
   /** Gets the number of the call. */
   call: (id: number) => unknown;
@@ -38,7 +39,8 @@ export class FunctionClient implements ClientProgram {
   }
 
   describeStart(): ReturnType<ClientProgram['describeStart']> {
-    return { isFunction: true };
+    const { isReadOnly, usedDatabase } = this.called;
+    return { isFunction: true, isReadOnly, usedDatabase };
   }
 
   describeEnd(): ReturnType<ClientProgram['describeEnd']> {

@@ -12,7 +12,7 @@ export interface ProgramListener {
 /** What makes the requests of one client: a driver in its container, or the harness for a service or a function. */
 export interface ClientProgram {
   /** What the history says of it beyond its name. */
-  describeStart: (route: ClusterRoute) => Pick<ClientStart, 'service' | 'isFunction'>;
+  describeStart: (route: ClusterRoute) => Pick<ClientStart, 'service' | 'isFunction' | 'isReadOnly' | 'usedDatabase'>;
   describeEnd: () => Pick<ClientEnd, 'driver' | 'lastLines' | 'loggedError'>;
   /** Throws, before there is a stack, if it cannot start. */
   check?: () => Promise<void>;

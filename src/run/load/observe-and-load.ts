@@ -46,12 +46,13 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
   record({ kind: 'config', ...stamp(run, 'patroni-rest'), ...config, ...free });
   await recordBootstrap(cluster, targets.direct, run.clock, record);
   const logsDir = run.directory.file('logs');
+  const isServing = hasService(scenario.clients);
   const hooks = {
     pollRate: run.pollRate,
     engineLost: run.crash,
     reportAccepted: (report: AcceptedConnections) => workload?.reportAccepted(report),
     routes: scenario.stack.routes,
-    hasService: hasService(scenario.clients),
+    hasApplication: () => isServing || scenario.testFunctions !== undefined,
     mask,
   };
   let workload: Workload | null = null;

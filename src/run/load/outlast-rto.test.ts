@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 import { scenario } from '../../verdict/judge/testing/cases.js';
 import { ClusterView } from '../observe/view.js';
-import { awaitAnswers, awaitLastAnswers, makePatient, outlastOutage, outlastRto } from './outlast-rto.js';
+import { awaitAnswers, makePatient, outlastOutage, outlastRto } from './outlast-rto.js';
 
 it.each([
   [undefined, '30s', 30_000],
@@ -126,7 +126,68 @@ it.each([
   'without an RTO, hungSessions %s and connections since %j end the run at %i s',
   async (hung, since, endS) => {
     const run = watch(30_000, undefined, () => [...since]);
-    await awaitLastAnswers(scenario({}, { hungSessions: hung }), run.context);
+    await awaitAnswers(scenario({}, { hungSessions: hung }), run.context);
     expect(run.endS()).toBe(endS);
   },
 );
+
+function refuse(view: ClusterView, t: number, writer: number) {
+  view.follow({ kind: 'write', outcome: 'rejected', t, writer } as never);
+}
+
+/** Which of the writers 0 and 1 is refused at each moment. The other one writes. */
+const REFUSED = {
+  'one writer is refused from 5 s on': () => 0,
+  'one writer is refused until 30 s': (nowMs: number) => (nowMs < 30_000 ? 0 : undefined),
+  'writers are refused in turn, with pauses': (nowMs: number) =>
+    nowMs % 1000 < 500 ? undefined : Math.floor(nowMs / 1000) % 2,
+  'writers are refused in turn until 30 s': (nowMs: number) => (nowMs < 30_000 ? Math.floor(nowMs / 1000) % 2 : undefined),
+  'only a session outside the pool is refused': () => 2,
+};
+
+it.each<[keyof typeof REFUSED, Partial<ScenarioInput>, number]>([
+  ['one writer is refused from 5 s on', {}, 52],
+  ['one writer is refused from 5 s on', { userOptions: {} }, 17],
+  ['one writer is refused until 30 s', {}, 32],
+  ['writers are refused in turn, with pauses', {}, 63],
+  ['writers are refused in turn until 30 s', {}, 32],
+  ['only a session outside the pool is refused', {}, 17],
+])('where %s, with %j, the wait before a heal and the last one end at %i s', async (name, change, endS) => {
+  for (const wait of [outlastOutage, awaitAnswers]) {
+    const tick = (nowMs: number, view: ClusterView) => {
+      const refused = REFUSED[name](nowMs);
+      write(view, nowMs, [0, 1].filter((writer) => writer !== refused));
+      if (refused !== undefined) refuse(view, nowMs, refused);
+    };
+    const run = watch(17_000, tick);
+    write(run.view, 4000, [0, 1]);
+    for (let ms = 5000; ms <= 17_000; ms += 50) tick(ms, run.view);
+    await wait(scenario({ ...RTO, load: { writers: 2 }, ...change }), run.context, false);
+    expect(run.endS()).toBe(endS);
+  }
+});
+
+it('the failures of an ordinary failover do not lengthen its fault', async () => {
+  const run = watch(25_000);
+  write(run.view, 0, [0, 1]);
+  failOver(run.view);
+  for (const writer of [0, 1]) refuse(run.view, 24_900, writer);
+  write(run.view, 25_000, [0, 1]);
+  await outlastRto(scenario({ ...RTO, load: { writers: 2 } }), run.context);
+  expect(run.endS()).toBe(25);
+});
+
+it("refused writers keep no fault on a user's cluster beyond its plan", async () => {
+  const run = watch(25_000);
+  write(run.view, 20_000, [0]);
+  refuse(run.view, 21_000, 0);
+  const asked = scenario({ ...RTO, load: { writers: 1 } });
+  await outlastRto({ ...asked, stack: { ...asked.stack, project: {} as never } }, run.context);
+  expect(run.endS()).toBe(47);
+});
+
+it('with an RTO that is over, a waiting connection is still watched until it counts as hung', async () => {
+  const run = watch(60_000, undefined, () => [3000]);
+  await awaitAnswers(scenario(RTO), run.context);
+  expect(run.endS()).toBe(65);
+});

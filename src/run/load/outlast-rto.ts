@@ -114,6 +114,7 @@ export async function outlastRto(scenario: Scenario, context: Context): Promise<
   await awaitAnswers(scenario, context, {
     isSilent: (nowMs) => listDownMs().some((downMs) => nowMs < Math.max(endMs, downMs + patienceMs)),
     latestMs: stack.project ? endMs : Infinity,
+    retryMs: 0,
   });
 }
 
@@ -121,6 +122,8 @@ interface Awaited {
   /** Whether a sender that has had no answer yet can still meet its limit. */
   isSilent?: (nowMs: number) => boolean;
   latestMs?: number;
+  /** A connection counts as hung only if it still waits this long after the others are back. The fault need not last. */
+  retryMs?: number;
 }
 
 /**
@@ -128,7 +131,7 @@ interface Awaited {
  * connection without a timeout waits, and ends for each of them once the judge can tell that it has missed its limit.
  */
 export async function awaitAnswers(scenario: Scenario, context: Context, awaited: Awaited = {}): Promise<void> {
-  const { isSilent, latestMs = Infinity } = awaited;
+  const { isSilent, latestMs = Infinity, retryMs = RETRY_MS } = awaited;
   const { clock, signal, listUnanswered } = context;
   const isRefused = followRefusals(scenario, context);
   const rto = listOptionLimits(scenario, undefined).find(({ subject }) => subject === 'writeOutage');
@@ -139,9 +142,8 @@ export async function awaitAnswers(scenario: Scenario, context: Context, awaited
   for (let nowMs = downUntilMs; nowMs < latestMs; nowMs = clock.now()) {
     const isDown = isRefused(nowMs) || isSilent?.(nowMs);
     if (isDown) downUntilMs = nowMs;
-    // A connection counts as hung only if it still waits a while after the others are back.
     const isWaiting = (startMs: number): boolean =>
-      startMs < downUntilMs && nowMs < Math.max(startMs + patienceMs, downUntilMs + RETRY_MS);
+      startMs < downUntilMs && nowMs < Math.max(startMs + patienceMs, downUntilMs + retryMs);
     if (!isDown && !(isJudged && listUnanswered().some(isWaiting))) return;
     await sleep(100, signal);
   }

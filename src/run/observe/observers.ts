@@ -34,7 +34,8 @@ export interface ObserverHooks {
   routes?: readonly string[] | undefined;
   /** How often to look. If absent, always as often as possible. */
   pollRate?: PollRate;
-  hasService?: boolean;
+  /** Whether a service or a function runs now, whose errors in the nodes' logs are then recorded. */
+  hasApplication?: () => boolean;
   mask?: Mask;
 }
 
@@ -56,7 +57,7 @@ export async function startObservers(
   logsDir: string,
   clock: Clock,
   record: RecordEvent,
-  { engineLost, reportAccepted, routes, pollRate, hasService, mask }: ObserverHooks,
+  { engineLost, reportAccepted, routes, pollRate, hasApplication, mask }: ObserverHooks,
 ): Promise<Cleanup> {
   const cleanup = new Cleanup();
   try {
@@ -66,7 +67,7 @@ export async function startObservers(
     const logs = cluster.nodes.map((node) => {
       const readLog = node.writeBackend ? readHaproxyLog : programOf(cluster, node)?.readLog;
       const readLine = (line: string) => readMove(node.name, line) ?? readLog?.(node, line) ?? null;
-      const statementErrors = hasService && node.role === 'patroni' ? new StatementErrorRecorder(record) : undefined;
+      const statementErrors = node.role === 'patroni' && hasApplication ? new StatementErrorRecorder(record, hasApplication) : undefined;
       return new LogObserver({
         remoteOf: remotes.remoteOf,
         node,

@@ -21,9 +21,13 @@ export class StatementErrorRecorder {
   private open: { message: string; at: LogPosition; hasStatement: boolean } | undefined;
   private readonly kinds = new Map<string, { recordedMs: number; unrecorded: number }>();
 
-  constructor(private readonly record: RecordEvent) {}
+  constructor(
+    private readonly record: RecordEvent,
+    private readonly isNeeded: () => boolean = () => true,
+  ) {}
 
   read(line: string, at: LogPosition): void {
+    if (!this.isNeeded()) return;
     const entry = parseLogEntry(line);
     if (entry?.program === 'postgresql' && entry.level === 'ERROR') {
       this.open = { message: entry.message, at, hasStatement: false };

@@ -62,6 +62,21 @@ describe('the runner may stop waiting', () => {
     expect(await findDecidedS(askWorstCase(5000), stuck)).toBe(85);
   });
 
+  it.each([
+    ['never while writes are back and the old leader may still rejoin', {}, undefined],
+    ['although the old leader is not back, if writes are not either', { firstWrite: null }, 60],
+  ])('%s', async (_when, timing, seconds) => {
+    const isEnd = ({ kind }: NewEvent) => ['phase', 'final-read', 'leftovers'].includes(kind);
+    const slow = timeOutage({ healing: 40_000, ...timing })
+      .without((event) => isEnd(event) && event.t > FAULT_MS)
+      .add({ ...member(39_000, 'stopping'), node: 'patroni1' } as NewEvent)
+      .phase('recover', FAULT_MS + 40_000)
+      .phase('drain', FAULT_MS + 100_000);
+    if (seconds === undefined)
+      slow.acks({ from: FAULT_MS + 46_000, to: FAULT_MS + 100_000, every: 100, node: 'patroni2', timeline: 2 });
+    expect(await findDecidedS(askWorstCase(30_000), slow)).toBe(seconds);
+  });
+
   it('soon after a switchover was refused', async () => {
     const steps = [{ fault: 'operation', operation: 'switchover', target: 'leader' } as const];
     const refused = steady()

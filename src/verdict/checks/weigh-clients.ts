@@ -5,7 +5,7 @@ import { listClientLimits } from './client-limits.js';
 import { doubtOwner, doubtRate } from '../measure/routes/service-doubts.js';
 import type { ServiceOutcome } from '../measure/routes/services.js';
 import { attributeErrors, type ServiceErrors } from '../measure/routes/statement-errors.js';
-import { outcomeOf, findFaultMs, type ClientOutcome } from '../measure/routes/clients.js';
+import { outcomeOf, findFaultMs, isApplication, type ClientOutcome } from '../measure/routes/clients.js';
 
 const WORST_FIRST: readonly ClientOutcome['state'][] = ['broken', 'not-recovered', 'recovered', 'unknown'];
 
@@ -16,14 +16,17 @@ export function clientOutcomesOf(analysis: Analysis): ClientOutcome[] {
   const requests = new Map(
     starts.map(({ client }) => [client, markStored(client, byClient.get(client) ?? [], analysis)]),
   );
-  const ofServices = new Map(
-    starts.flatMap(({ client, service }) => (service ? [[client, requests.get(client) ?? []]] : [])),
-  );
-  const context = { faultMs: findFaultMs(analysis), hasOtherPrograms: analysis.scenario.stack.project !== undefined };
-  const errors = attributeErrors(analysis.facts.clients.statementErrors, ofServices, context);
+  const ofApplications = new Map(starts.filter(isApplication).map(({ client }) => [client, requests.get(client) ?? []]));
+  const context = { faultMs: findFaultMs(analysis), hasOtherPrograms: hasOtherPrograms(analysis) };
+  const errors = attributeErrors(analysis.facts.clients.statementErrors, ofApplications, context);
   return starts
     .map((start) => weighOutcome(start, requests.get(start.client) ?? [], errors.get(start.client), analysis))
     .sort((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state) || b.outageMs - a.outageMs);
+}
+
+/** A test may send statements of its own beside those of its function. */
+function hasOtherPrograms({ scenario, facts }: Analysis): boolean {
+  return scenario.stack.project !== undefined || facts.clients.starts.some(({ isFunction }) => isFunction);
 }
 
 function markStored(client: string, writes: ClientWrite[], { facts }: Analysis): (ClientWrite & ClientRequest)[] {
@@ -46,24 +49,19 @@ function weighOutcome(
   const isBad = (client: ClientOutcome): boolean => listClientLimits(client, analysis).some(({ miss }) => miss);
   const seen = measure(writes, own);
   const { service } = seen;
-  if (!service) return seen;
-  if (service.throttled !== undefined) {
+  if (service?.throttled !== undefined) {
     const best = measure(admitThrottled(writes, service), own);
-    const doubted: ClientOutcome = {
-      ...seen,
-      state: 'unknown',
-      service: { ...service, doubt: doubtRate(service.throttled) },
-    };
+    const doubted: ClientOutcome = { ...seen, state: 'unknown', doubt: doubtRate(service.throttled) };
     const mayMatter = isBad(seen) || seen.state === 'not-recovered' || seen.state !== best.state;
     if (mayMatter) return isBad(best) ? best : doubted;
   }
-  if (shared.length === 0 || isBad(seen)) return seen;
+  if (shared.length === 0 || seen.doubt || isBad(seen)) return seen;
   const worst = measure(
     writes,
     [...own, ...shared].sort((a, b) => a.t - b.t),
   );
-  const doubt = doubtOwner(shared, analysis.scenario.stack.project !== undefined);
-  return isBad(worst) ? { ...seen, service: { ...service, doubt } } : seen;
+  const doubt = doubtOwner(shared, hasOtherPrograms(analysis));
+  return isBad(worst) ? { ...seen, doubt } : seen;
 }
 
 /** The requests as if the service had had no rate limit. A rejection is much quicker than a real answer. */

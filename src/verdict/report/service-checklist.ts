@@ -48,11 +48,11 @@ function describeLongExcess(outcomes: readonly ClientOutcome[]): string[] {
 }
 
 /** The verdict of the run, unless only other clients have kept it from passing. */
-function findVerdict({ name, service }: ClientOutcome, { verdict, checks, clients = [] }: RunResult): Verdict {
+function findVerdict({ name, doubt }: ClientOutcome, { verdict, checks, clients = [] }: RunResult): Verdict {
   const open = checks.filter((check) => check.verdict !== 'pass' && !check.isNote);
   const missed = open.flatMap(({ limits = [] }) => limits.filter((limit) => limit.verdict === 'fail'));
-  const isDoubted = open[0]?.name === 'clients' && clients.some((client) => client.service?.doubt);
+  const isDoubted = open[0]?.name === 'clients' && clients.some((client) => client.doubt);
   const isOfOthers = (missed.length > 0 || isDoubted) && !missed.some((limit) => limit.client === name);
   if (!isOfOthers || open.length > 1 || verdict === 'error') return verdict;
-  return service?.doubt ? 'inconclusive' : 'pass';
+  return doubt ? 'inconclusive' : 'pass';
 }

@@ -6,6 +6,7 @@ import type { Excerpt } from '../explain/decisions/excerpt.js';
 import { describeTest } from '../explain/heading/heading.js';
 import type { RunResult } from '../explain/run-result.js';
 import type { Failover, OutageTotals, Timings } from '../measure/results.js';
+import type { ClientOutcome } from '../measure/routes/clients.js';
 import { findLoadRoute } from '../explain/outage-end.js';
 import { recordWait, summarizeOutage, type EndKind, type OutageSummary } from '../measure/outage/record.js';
 import { isExplainedByMachine } from '../checks/turning-doubts.js';
@@ -47,6 +48,7 @@ export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult
     knownBugs: [],
     ...stored,
     faults,
+    ...(stored.clients && { clients: stored.clients.map(upgradeClient) }),
     checks: stored.checks.map(upgradeCheck),
     broke: stored.broke ?? findBrokenPart(faults),
     timings: upgradeTimings(stored.timings),
@@ -55,6 +57,13 @@ export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult
     ...(decisions && { decisions: upgradeDecisions(decisions) }),
   });
   return upgradeDrillResult(result);
+}
+
+/** Until 0.17.0, only a service could have a doubt, and had it among its own fields. */
+function upgradeClient(client: ClientOutcome & { service?: Pick<ClientOutcome, 'doubt'> }): ClientOutcome {
+  if (!client.service?.doubt) return client;
+  const { doubt, ...service } = client.service;
+  return { ...client, service, doubt };
 }
 
 function upgradeTimings(stored: StoredTimings): Timings {

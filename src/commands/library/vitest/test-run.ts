@@ -139,7 +139,7 @@ export class TestRun {
     if (ended.status === 'rejected')
       throw createPlainError(`${PASSED} its \`expect\` does not fit its steps.`, ended.reason);
     if (outcome.result.verdict !== 'pass' || outcome.failure)
-      throw createPlainError(`${PASSED} ${await explainBriefly(outcome)}${adviseOnFunctions(outcome)}`);
+      throw createPlainError(`${PASSED} ${await explainBriefly(outcome)}`);
   }
 
   /** A fixture with a name has `<name>/latest`, which leads to the run of its last test. */
@@ -160,13 +160,6 @@ export class TestRun {
 }
 
 const PASSED = "The test's own assertions passed, but";
-
-/** A pool that the test has closed looks like one that never recovers. */
-function adviseOnFunctions({ result: { clients = [] } }: RunOutcome): string {
-  if (!clients.some(({ isFunction, state, errors }) => isFunction && state === 'not-recovered' && errors > 0))
-    return '';
-  return "\n\nA measured function is still called after the test's last line.\nIf the test closes its pool, do that in onTestFinished(), or await stop() first.";
-}
 
 /** Returns the outcome with a verdict that calls `onRead`. A test that never looks at it cannot have expected a failure. */
 function watchVerdict(outcome: RunOutcome, onRead: () => void): RunOutcome {

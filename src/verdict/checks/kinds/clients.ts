@@ -29,7 +29,7 @@ export const clients = defineCheck({
   tags: ['limit', 'objective', 'of-end', 'told-apart'],
   machineCanExplain: (analysis) => {
     const failures = listFailures(analysis);
-    if (failures.length === 0) return analysis.clients.every(({ service }) => !service?.doubt);
+    if (failures.length === 0) return analysis.clients.every(({ doubt }) => !doubt);
     return !failures.some(({ isProof, client }) => isProof || client.cause?.bug);
   },
   abortCanExplain: (analysis, { harms = [] }) => isCutShort(analysis) && harms.every((harm) => harm === 'hang'),
@@ -57,9 +57,9 @@ function judgeClients(analysis: Analysis): Finding {
     };
     return { ...fail(EXPECTED, measured, reason, evidence), harms, ...ofLoad, ...(excessMs > 0 && { excessMs }) };
   }
-  for (const { name, service } of all)
-    if (service?.doubt)
-      return inconclusive(EXPECTED, '–', `the service ${name} ${service.doubt.text}. ${service.doubt.remedy}`);
+  for (const { name, service, doubt } of all)
+    if (doubt)
+      return inconclusive(EXPECTED, '–', `the ${service ? 'service' : 'client'} ${name} ${doubt.text}. ${doubt.remedy}`);
   const unknown = all.find(({ state }) => state === 'unknown');
   if (unknown) return inconclusive(EXPECTED, '–', `the client ${unknown.name} ${describeClient(unknown)}`);
   for (const client of all) {

@@ -67,6 +67,7 @@ export const DIAGNOSES: Readonly<Partial<Record<CheckName, Diagnose>>> = {
   'hung-sessions': diagnoseHang,
   'read-outage': diagnoseReads,
   routes: diagnoseRoute,
+  clients: diagnoseClients,
 };
 
 /** What the history proves about one failed check. The nodes' own words are quoted apart from it (decisions/). */
@@ -230,6 +231,13 @@ function diagnoseHang(analysis: Analysis): Diagnosis {
     ? [{ text, ...(isStranded && { hazard: 'stranded-connections' }), when: () => true }]
     : [];
   return { shown, sentences: isStranded ? [stranded] : [], remedies, isComplete: isHang };
+}
+
+/** A function's own error says why it stayed down beside a working cluster, and the nodes' logs do not. */
+function diagnoseClients({ clients }: Analysis, { limits = [] }: Check): Diagnosis {
+  const failed = clients.filter(({ name }) => limits.some((one) => one.client === name && one.verdict === 'fail'));
+  const isComplete = failed.length > 0 && failed.every(({ isFunction, cause }) => isFunction && cause);
+  return { ...NO_DIAGNOSIS, ...(isComplete && { isComplete }) };
 }
 
 function diagnoseLoss(analysis: Analysis): Diagnosis {

@@ -120,7 +120,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
   {
     text: ASK_FOR_PRIMARY,
     checks: ['clients'],
-    when: ({ clients }) => clients.some(({ service, cause }) => service && cause?.kind === 'read-only'),
+    when: ({ clients }) => clients.some(({ cause }) => cause?.remedy === ASK_FOR_PRIMARY),
   },
 ];
 

@@ -73,10 +73,10 @@ function hasMissedFault({ harness, checks }: RunResult): boolean {
 function findNearestClient({ clients = [], checks }: RunResult, hasFailed: boolean): ClientOutcome | undefined {
   const missed = checks.flatMap(({ limits = [] }) => limits).filter(({ verdict }) => verdict === 'fail');
   // A service that never noticed the outage may not use this database.
-  const known = clients.filter(({ name, state, service }) =>
+  const known = clients.filter(({ name, state, service, doubt }) =>
     hasFailed
       ? missed.some(({ client }) => client === name)
-      : state !== 'unknown' && !(state === 'recovered' && (service?.unnoticed || service?.doubt)),
+      : state !== 'unknown' && !(state === 'recovered' && (service?.unnoticed || doubt)),
   );
   return known.find(({ service }) => service) ?? known[0];
 }

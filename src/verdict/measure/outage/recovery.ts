@@ -125,7 +125,7 @@ export function assessRecovery(watch: Watch): Recovery {
 }
 
 /** The outages of a client that reach into the time from `faultMs` to `endMs`. Each failed request counts. */
-export function findClientOutages(
+function findClientOutages(
   requests: readonly TimedRequest[],
   silentMs: number,
   { faultMs, endMs }: Pick<Watch, 'faultMs' | 'endMs'>,

@@ -2,24 +2,30 @@ import { findMax } from '../../../core/extremes.js';
 import { durationOf, type Interval } from '../../../core/interval.js';
 import type { Analysis } from '../analysis.js';
 import { findFreeingHeal } from './endless.js';
-import { groupOutages, type TimedRequest } from './find-outages.js';
+import { findOutages, type TimedRequest } from './find-outages.js';
 import { wasAbandoned } from './outage.js';
 import type { OutageEnd } from './record.js';
-import { findClientOutages, STEADY_MS } from './recovery.js';
+import { STEADY_MS } from './recovery.js';
 
 /** The requests of each session of a pool, in order of time. */
 type Sessions = readonly (readonly TimedRequest[])[];
 
 /** The times in which some sessions of a pool kept failing, whether the same ones or in turn. */
 export function listRefusedTimes(sessions: Sessions, times: { faultMs: number; endMs: number }): Interval[] {
-  const inTurn = findClientOutages(sessions.flat(), Infinity, times);
-  const alone = sessions.flatMap(listRepeatedFailures).filter(({ toMs }) => toMs > times.faultMs);
-  const findEndMs = (group: readonly Interval[]): number => findMax(group.map(({ toMs }) => toMs));
-  const all = [...inTurn, ...alone].sort((a, b) => a.fromMs - b.fromMs);
-  return groupOutages(all, (group, next) => next.fromMs <= findEndMs(group)).map((group) => ({
-    fromMs: group[0]?.fromMs ?? 0,
-    toMs: findEndMs(group),
-  }));
+  const gaps = findOutages(sessions.flat(), { failingMs: 0, silentMs: Infinity }, times.endMs);
+  const inTurn = join(gaps, STEADY_MS);
+  return join([...inTurn, ...sessions.flatMap(listRepeatedFailures)], 0).filter(({ toMs }) => toMs > times.faultMs);
+}
+
+/** Joins the times that overlap, or are less than `pauseMs` apart. */
+function join(times: readonly Interval[], pauseMs: number): Interval[] {
+  const joined: Interval[] = [];
+  for (const { fromMs, toMs } of times.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const last = joined.at(-1);
+    if (last && fromMs - last.toMs < pauseMs) last.toMs = Math.max(last.toMs, toMs);
+    else joined.push({ fromMs, toMs });
+  }
+  return joined;
 }
 
 /** From the first to the last of a session's failures in a row. Its back-off or its timeout may set them far apart. */

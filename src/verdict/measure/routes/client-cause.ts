@@ -1,15 +1,17 @@
+import { findMostFrequent } from '../../../core/most-frequent.js';
 import { READ_ONLY } from '../../../core/sqlstates.js';
 import { formatDuration, plural } from '../../../core/units.js';
 import type { ClientConnect, ClientWrite, StatementError } from '../../../history/client.js';
 import type { Analysis } from '../analysis.js';
-import { countRepeats, READ_ONLY_ERROR } from '../outage/recovery.js';
+import type { TimedRequest } from '../outage/find-outages.js';
+import { countRepeats, READ_ONLY_ERROR, THROTTLED } from '../outage/recovery.js';
 import { durationOf, overlapMs, totalOf, type Interval } from '../../../core/interval.js';
 import { describeFreeze, freezeOf } from '../outage/unanswered.js';
 import { firstWhere } from '../../../core/sorted.js';
 
 /** Why a client stayed down while the cluster took writes. */
 export interface ClientCause {
-  kind: 'read-only' | 'request-hangs' | 'connect-hangs' | 'backs-off' | 'unknown';
+  kind: 'read-only' | 'request-hangs' | 'connect-hangs' | 'backs-off' | 'keeps-failing' | 'closed' | 'unknown';
   /** A clause. */
   text: string;
   remedy?: string;
@@ -24,8 +26,6 @@ export interface Lag {
   excess: readonly Interval[];
   writes: readonly ClientWrite[];
   connects: readonly ClientConnect[];
-  /** It has no way to report its attempts to connect. */
-  isFunction?: boolean | undefined;
 }
 
 type Span = Pick<ClientWrite, 'startMs' | 't'>;
@@ -42,12 +42,24 @@ export const ASK_FOR_PRIMARY: string =
   'Make its driver ask for the primary, even behind a proxy: `targetServerType=primary` for JDBC, or ' +
   `\`target_session_attrs=read-write\` for libpq. Or have its pool drop a connection after SQLSTATE ${READ_ONLY}.`;
 
-/** `logged` has all errors of its statements in the nodes' logs, and `refusals` those that lasted to the end. */
-export function findServiceCause(
-  lag: Lag,
-  logged: readonly StatementError[],
-  refusals: readonly StatementError[],
-): ClientCause | undefined {
+const DRIVER_SETTINGS = 'docs/reference/drivers.md#recommended-settings';
+
+/** What node-postgres, postgres.js, Kysely, Sequelize, Slonik and TypeORM throw once the caller has closed them. */
+const CLOSED_BY_CALLER =
+  /after calling end on the pool|Client was closed|CONNECTION_ENDED|has already been destroyed|connection manager was closed|pool has ended|Driver not Connected/i;
+
+/** What was seen of a service or a function beside its requests. */
+interface Witnesses {
+  /** All errors of its statements in the nodes' logs. */
+  logged: readonly StatementError[];
+  /** Those that lasted to the end. */
+  refusals: readonly StatementError[];
+  /** If it has stayed down: the times since then in which the cluster took writes. */
+  alone: readonly Interval[];
+}
+
+/** Why a service or a function stayed down, or came back late. */
+export function findApplicationCause(lag: Lag, { logged, refusals, alone }: Witnesses): ClientCause | undefined {
   const refused = logged.filter(({ message }) => READ_ONLY_ERROR.test(message));
   const [first, last] = [refused[0], refused.at(-1)];
   const isLate = totalOf(lag.excess) > SERVICE_HANG_MS;
@@ -57,20 +69,48 @@ export function findServiceCause(
     const text = `it kept connections to the replica ${last.node}, which refused ${plural(count, 'write')} with “${last.message}”`;
     return { kind: 'read-only', text, remedy: ASK_FOR_PRIMARY, evidence: [last.id] };
   }
-  return refusals.length > 0 ? undefined : findHangingRequests(lag);
+  if (refusals.length > 0) return undefined;
+  const stuck = { ...lag, excess: alone };
+  const cause = findHangingRequests(lag, SERVICE_HANG_MS) ?? readOnly(stuck) ?? keepsFailing(stuck);
+  // A short `wait` ends the watch before most requests have hung for that long.
+  return cause ?? findHangingRequests(stuck, totalOf(alone) / 3);
 }
 
-/** From outside, a service shows only whether its requests waited. Its errors speak for themselves. */
-function findHangingRequests(lag: Lag): ClientCause | undefined {
+/** The most frequent error among the requests that failed in these times, by its first line. */
+export function findUsualError(
+  requests: readonly TimedRequest[],
+  times: readonly Interval[],
+): { text: string; count: number } | undefined {
+  const errors = errorsOf({ writes: requests, excess: times });
+  const usual = findMostFrequent(errors, ({ code, message = '' }) => `${code} ${message.replace(/\d+/g, '')}`);
+  const text = usual[0]?.message?.split('\n')[0] || usual[0]?.code;
+  return text === undefined ? undefined : { text, count: usual.length };
+}
+
+function keepsFailing(lag: Lag): ClientCause | undefined {
+  const [usual, last] = [findUsualError(lag.writes, lag.excess), errorsOf(lag).at(-1)];
+  if (!usual || !last || last.code === THROTTLED) return undefined;
+  const seen = { text: `${plural(usual.count, 'request')} failed meanwhile with “${usual.text}”`, evidence: [last.id] };
+  if (CLOSED_BY_CALLER.test(usual.text)) {
+    const remedy =
+      'Close its pool only after its last request. A test does that in onTestFinished(), or after it has awaited stop().';
+    return { kind: 'closed', ...seen, remedy };
+  }
+  const remedy = `Check that it replaces a broken connection, and returns each one to its pool after an error. See ${DRIVER_SETTINGS}.`;
+  return { kind: 'keeps-failing', ...seen, remedy };
+}
+
+/** An application reports no attempts to connect, so it shows only whether its requests waited. */
+function findHangingRequests(lag: Lag, hangMs: number): ClientCause | undefined {
   const waitedAloneMs = ({ startMs, t }: Span): number =>
     lag.excess.reduce((sum, one) => sum + overlapMs(one, { fromMs: startMs, toMs: t }), 0);
   const during = lag.writes.filter((one) => waitedAloneMs(one) > 0);
-  const hung = during.filter((one) => waitedAloneMs(one) > SERVICE_HANG_MS);
+  const hung = during.filter((one) => waitedAloneMs(one) > hangMs);
   if (hung.length <= during.length / 2) return undefined;
   return {
     kind: 'request-hangs',
     text: `${plural(hung.length, 'request')} waited for up to ${longestOf(hung)}`,
-    remedy: 'Check that its driver limits the wait for a connection, and for an answer.',
+    remedy: `Check that its driver limits the wait for a connection, and for an answer. See ${DRIVER_SETTINGS}.`,
     evidence: hung.slice(0, 1).map(({ id }) => id),
   };
 }
@@ -103,7 +143,7 @@ function longestOf(spans: readonly Span[]): string {
   return formatDuration(spans.reduce((most, { startMs, t }) => Math.max(most, t - startMs), 0));
 }
 
-function errorsOf({ writes, excess }: Lag): ClientWrite[] {
+function errorsOf<R extends TimedRequest>({ writes, excess }: { writes: readonly R[] } & Pick<Lag, 'excess'>): R[] {
   const errors = writes.filter(({ outcome }) => outcome === 'rejected' || outcome === 'indeterminate');
   return errors.filter(({ t }) => excess.some(({ fromMs, toMs }) => t >= fromMs && t <= toMs));
 }
@@ -178,7 +218,7 @@ function unknown(lag: Lag, analysis: Analysis): ClientCause {
   const seen = [
     hung.length > 0 && `${plural(hung.length, 'request')} hung for up to ${longestOf(hung)}`,
     errors.length > 0 && `${plural(errors.length, 'request')} failed`,
-    lag.connects.length === 0 && !lag.isFunction && 'it reported no attempts to connect',
+    lag.connects.length === 0 && 'it reported no attempts to connect',
     suspectOfLag(lag, analysis) && 'HAProxy froze connections on its route',
   ].filter(Boolean);
   return {

@@ -15,7 +15,8 @@ import {
 } from '../outage/recovery.js';
 import { durationOf, longest, totalOf, type Interval } from '../../../core/interval.js';
 import { summarizeLosses, type UnexplainedLoss } from '../writes/client-losses.js';
-import { causeOfLag, findServiceCause, suspectOfLag, type ClientCause } from './client-cause.js';
+import { causeOfLag, findApplicationCause, findUsualError, suspectOfLag, type ClientCause } from './client-cause.js';
+import { doubtUse, type ServiceDoubt } from './service-doubts.js';
 import {
   describeFlaw,
   describeUnnoticed,
@@ -45,13 +46,15 @@ export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings' | 
   excessMs: number;
   /** For a client that has not recovered, or was more than 10 s behind the cluster. */
   cause?: ClientCause;
+  /** Why the run cannot tell whether a service or a function would pass. */
+  doubt?: ServiceDoubt;
   /** A known bug that held it up for any time, or may have. */
   suspectedBug?: string;
   /** It was still down when a fault was healed that the cluster had got over. A lasting fault may cost it more. */
   outlastedFault: boolean;
   acknowledged: number;
   errors: number;
-  /** The most frequent error. */
+  /** The most frequent error. For a client that stays down, that of the time since the cluster was back. */
   usualError: string | null;
   longestHangMs: number;
   /** When that was. `isUnanswered`: the run ended first. Absent in older runs. */
@@ -105,9 +108,13 @@ export function outcomeOf(
   const isBehind =
     state === 'recovered' ? totalOf(excess) > STUCK_MS : state === 'not-recovered' && totalOf(excess) > RECONNECT_MS;
   const connects = facts.clients.connects.filter(({ client }) => client === name);
-  const lag = { route, excess, writes, connects, isFunction: start.isFunction };
-  const ofService = start.service && findServiceCause(lag, watch.statementErrors, recovery.refusals);
-  const cause = start.service ? ofService : isBehind && causeOfLag(lag, analysis);
+  const lag = { route, excess, writes, connects };
+  const alone = state === 'not-recovered' && isBehind ? findLastExcess({ outages, excess }) : [];
+  const cause = isApplication(start)
+    ? findApplicationCause(lag, { logged: watch.statementErrors, refusals: recovery.refusals, alone })
+    : isBehind && causeOfLag(lag, analysis);
+  const doubt = doubtUse(start, writes, analysis);
+  const failures = failuresOf(evidence.requests, { fromMs: watch.faultMs, toMs: watch.endMs });
   const suspectedBug = suspectOfLag(lag, analysis);
   return {
     name,
@@ -124,15 +131,27 @@ export function outcomeOf(
     excess,
     excessMs: totalOf(excess),
     ...(cause && { cause }),
+    ...(doubt && { doubt }),
     ...(suspectedBug && { suspectedBug }),
     outlastedFault: outages.some((one) => outlastsFault(one, writes, analysis)),
     acknowledged: acks.length,
-    ...failuresOf(evidence.requests, { fromMs: watch.faultMs, toMs: watch.endMs }),
-    ...(start.service || start.isFunction ? { lost: null, doubled: null } : countDriverLosses(start, acks, analysis)),
+    ...failures,
+    usualError: findUsualError(writes, alone)?.text ?? failures.usualError,
+    ...(isApplication(start) ? { lost: null, doubled: null } : countDriverLosses(start, acks, analysis)),
     ...(broken ? { problem: broken.problem ?? '', lastLines: broken.lastLines ?? [] } : {}),
     ...judgeService(start, writes, { recovery, watch }, analysis),
     evidence: [(broken ?? ends[0] ?? start).id, ...(cause ? cause.evidence : [])],
   };
+}
+
+/** Whether a client runs the user's own code: a service, or a function of a test. */
+export function isApplication({ service, isFunction }: { service?: object; isFunction?: true }): boolean {
+  return service !== undefined || isFunction === true;
+}
+
+/** The parts of a client's last outage in which the cluster took writes. */
+function findLastExcess({ outages, excess }: Pick<ClientOutcome, 'outages' | 'excess'>): Interval[] {
+  return excess.filter(({ fromMs }) => fromMs >= (outages.at(-1)?.fromMs ?? Infinity));
 }
 
 /** An outage is measured from one success to the next, so the true one may be shorter by an interval at each end. */
@@ -195,8 +214,6 @@ type Failures = Pick<ClientOutcome, 'errors' | 'usualError' | 'longestHangMs' | 
 function failuresOf(all: readonly ClientRequest[], { fromMs, toMs }: Interval): Failures {
   const writes = all.filter(({ t, startMs }) => t >= fromMs && (t <= toMs || toMs - startMs >= HUNG_MS));
   const errors = writes.filter(({ outcome }) => outcome === 'rejected' || outcome === 'indeterminate');
-  const kinds = Map.groupBy(errors, ({ code, message = '' }) => `${code} ${message.replace(/\d+/g, '')}`);
-  const [usual] = [...kinds.values()].sort((a, b) => b.length - a.length)[0] ?? [];
   const hang = longest(
     writes.map(({ t, startMs, outcome }) => ({
       fromMs: startMs,
@@ -206,7 +223,7 @@ function failuresOf(all: readonly ClientRequest[], { fromMs, toMs }: Interval): 
   );
   return {
     errors: errors.length,
-    usualError: usual ? usual.message?.split('\n')[0] || (usual.code ?? null) : null,
+    usualError: findUsualError(errors, [{ fromMs, toMs: Infinity }])?.text ?? null,
     longestHangMs: Math.max(0, hang ? durationOf(hang) : 0),
     ...(hang && { longestHang: hang }),
     inDoubt: writes.filter(({ outcome }) => outcome === 'indeterminate' || outcome === 'unanswered').length,
@@ -225,11 +242,13 @@ function without({ fromMs, toMs }: Interval, others: readonly Interval[]): Inter
 export function describeClient(client: ClientOutcome): string {
   const { state, outageMs, excessMs, outlastedFault, problem = '' } = client;
   if (state === 'broken') return problem;
-  if (state === 'unknown' && client.earlierOutageMs !== undefined && !client.service?.doubt)
+  if (state === 'unknown' && client.earlierOutageMs !== undefined && !client.doubt)
     return `was down before the first fault already, for ${formatDuration(client.earlierOutageMs)}`;
-  if (state === 'unknown') return client.service?.doubt?.text ?? 'was not observed from before the fault to the end';
+  if (state === 'unknown') return client.doubt?.text ?? 'was not observed from before the fault to the end';
   const flaw = client.service?.recovery && describeFlaw(client.service.recovery);
-  if (state === 'not-recovered') return flaw ?? `had not recovered after ${formatDuration(outageMs)}`;
+  const aloneMs = isApplication(client) ? totalOf(findLastExcess(client)) : 0;
+  const although = aloneMs > RECONNECT_MS ? `, although the cluster had taken writes for ${formatDuration(aloneMs)}` : '';
+  if (state === 'not-recovered') return flaw ?? `had not recovered after ${formatDuration(outageMs)}${although}`;
   if (outageMs === 0) return 'was never down';
   const heal = outlastedFault ? ', and was still down when the fault was healed' : '';
   const own = client.service ? 'of it while the cluster was up' : 'longer than the cluster';
@@ -242,7 +261,7 @@ export function describeClients(clients: readonly ClientOutcome[]): string {
   const twice = doubled === 0 ? '' : ` Clients doubled ${plural(doubled, 'write')}.`;
   const drivers = clients.filter(({ service }) => !service);
   const [worst] = drivers;
-  if (!worst || worst.state === 'unknown') return twice.trim();
+  if (!worst || worst.state === 'unknown' || worst.doubt) return twice.trim();
   const kind = drivers.length === clients.length ? 'client' : 'driver';
   const subject = drivers.length === 1 ? `The ${kind} ${worst.name}` : `The worst ${kind}, ${worst.name},`;
   const isWell = worst.state === 'recovered' && worst.outageMs === 0;
@@ -252,7 +271,7 @@ export function describeClients(clients: readonly ClientOutcome[]): string {
 /** How the worst service fared; empty if it has not recovered, since the cause tells of that. */
 export function describeWorstService(clients: readonly ClientOutcome[]): string {
   const services = clients.filter(({ service, state }) => service && state !== 'unknown');
-  const worst = services.find((one) => !isUnnoticed(one) && one.service?.doubt?.kind !== 'unused');
+  const worst = services.find((one) => !isUnnoticed(one) && one.doubt?.kind !== 'unused');
   if (worst?.state !== 'recovered') return '';
   const subject = services.length === 1 ? `The service ${worst.name}` : `The worst service, ${worst.name},`;
   return `${subject} ${describeClient(worst)}.`;
@@ -265,7 +284,7 @@ export function listServiceNotes(clients: readonly ClientOutcome[]): string[] {
     ...services.flatMap(({ service }) => service?.missedFault ?? []),
     ...services.flatMap(describeUnusualOutage),
     ...services.flatMap(describeLateRows),
-    ...describeUnnoticed(services.filter((one) => isUnnoticed(one) && !one.service?.doubt && !one.service?.isCached)),
+    ...describeUnnoticed(services.filter((one) => isUnnoticed(one) && !one.doubt && !one.service?.isCached)),
   ];
 }
 
@@ -283,7 +302,7 @@ function describeLateRows({ name, service }: ClientOutcome): string[] {
 /** Limits the headline's sentence on lost writes to those that were looked for. */
 export function describeUncheckedData(clients: readonly ClientOutcome[]): string {
   const names = clients
-    .filter(({ service, isFunction, lost }) => (service ?? isFunction) && lost === null)
+    .filter((one) => isApplication(one) && one.lost === null)
     .map(({ name }) => name);
   return names.length === 0 ? '' : `The data of ${formatList(names)} was not checked.`;
 }

@@ -5,14 +5,12 @@ import type { Analysis } from '../analysis.js';
 import { countRepeats, THROTTLED, type Recovery, type RequestSummary, type Watch } from '../outage/recovery.js';
 import { summarizeLosses } from '../writes/client-losses.js';
 import type { ClientOutcome } from './clients.js';
-import { doubtUse, hasMissedOutage, type ServiceDoubt } from './service-doubts.js';
+import { hasMissedOutage } from './service-doubts.js';
 
 /** What only a client has that is an HTTP service. */
 export interface ServiceOutcome extends ServiceRecord {
   /** It answered as usual while the cluster took no writes. */
   unnoticed: boolean;
-  /** Why the run cannot tell whether it would pass. */
-  doubt?: ServiceDoubt | undefined;
   /** How many requests it rejected with HTTP 429. Absent if none. */
   throttled?: number | undefined;
   /** The statements that a node refused while the service answered with success. */
@@ -60,7 +58,6 @@ export function judgeService(
   const service: ServiceOutcome = {
     ...start.service,
     unnoticed: hasMissedOutage(writes, analysis.outage.all),
-    doubt: doubtUse(start.service, writes, analysis),
     throttled: writes.filter(({ code }) => code === THROTTLED).length || undefined,
     hiddenRefusals: summarizeHiddenRefusals(recovery),
     recovery: summarizeRecovery(recovery, watch),

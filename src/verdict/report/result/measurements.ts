@@ -31,8 +31,9 @@ export function listMeasurements(result: RunResult, headline: Headline): Measure
   const outages = listOutages(result, headline);
   const kept = [...main].flatMap(([name, row]) => (row && !missed.has(name) ? { name, row } : []));
   if (result.verdict !== 'pass') {
-    const ofWrites = kept.filter(({ name }) => name === 'lost-writes' || name === 'stale-writes');
-    const all = [...listRulings(result), ...outages, ...missed.values(), ...ofWrites.map(({ row }) => row)];
+    const isOldLeaderBack = (row: Measurement): boolean => row.name === OLD_LEADER && result.rejoin.ms !== null;
+    const answers = kept.filter(({ name, row }) => name === 'lost-writes' || name === 'stale-writes' || isOldLeaderBack(row));
+    const all = [...listRulings(result), ...outages, ...missed.values(), ...answers.map(({ row }) => row)];
     return all.toSorted(compareVerdicts);
   }
   const others = checks.filter((check) => !main.has(check.name) && check.name !== 'timeline' && !check.isNote);

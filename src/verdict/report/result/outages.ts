@@ -46,14 +46,15 @@ export function tellClientOutage(client: ClientOutcome, result: RunResult): Told
   const check = findCheck(result.checks, 'clients');
   const limits = check?.limits?.filter((limit) => limit.client === name) ?? [];
   const missed = limits.filter((limit) => limit.verdict !== 'pass');
-  const isUnclear = state === 'unknown' || service?.doubt !== undefined || missed.length > 0;
+  const isUnclear = state === 'unknown' || client.doubt !== undefined || missed.length > 0;
   const hasFailed = check?.verdict === 'fail' && missed.some((limit) => limit.verdict === 'fail');
   const verdict = hasFailed ? 'fail' : isUnclear ? 'inconclusive' : 'pass';
   const lengthMs = downtime?.ms ?? outageMs;
   const { measured } = tellClient(client, result);
   const requests = service ? 'requests' : isFunction ? 'calls' : 'writes';
   // A function has no log that could be quoted.
-  const quote = isFunction && verdict !== 'pass' && usualError ? `, most often with “${usualError}”` : '';
+  const isQuoted = usualError === null || client.cause?.text.includes(usualError);
+  const quote = isFunction && verdict !== 'pass' && !isQuoted ? `, most often with “${usualError}”` : '';
   const remarks = [
     state === 'recovered' && outageMs - lengthMs >= SHORT_PAUSE_MS && `${duration(outageMs)} in all`,
     `${count(errors)} of ${count(errors + acknowledged)} ${requests} failed${quote}`,
