@@ -141,7 +141,8 @@ const REFUSED = {
   'one writer is refused until 30 s': (nowMs: number) => (nowMs < 30_000 ? 0 : undefined),
   'writers are refused in turn, with pauses': (nowMs: number) =>
     nowMs % 1000 < 500 ? undefined : Math.floor(nowMs / 1000) % 2,
-  'writers are refused in turn until 30 s': (nowMs: number) => (nowMs < 30_000 ? Math.floor(nowMs / 1000) % 2 : undefined),
+  'writers are refused in turn until 30 s': (nowMs: number) =>
+    nowMs < 30_000 ? Math.floor(nowMs / 1000) % 2 : undefined,
   'only a session outside the pool is refused': () => 2,
 };
 
@@ -156,7 +157,11 @@ it.each<[keyof typeof REFUSED, Partial<ScenarioInput>, number]>([
   for (const wait of [outlastOutage, awaitAnswers]) {
     const tick = (nowMs: number, view: ClusterView) => {
       const refused = REFUSED[name](nowMs);
-      write(view, nowMs, [0, 1].filter((writer) => writer !== refused));
+      write(
+        view,
+        nowMs,
+        [0, 1].filter((writer) => writer !== refused),
+      );
       if (refused !== undefined) refuse(view, nowMs, refused);
     };
     const run = watch(17_000, tick);

@@ -67,7 +67,8 @@ export async function startObservers(
     const logs = cluster.nodes.map((node) => {
       const readLog = node.writeBackend ? readHaproxyLog : programOf(cluster, node)?.readLog;
       const readLine = (line: string) => readMove(node.name, line) ?? readLog?.(node, line) ?? null;
-      const statementErrors = node.role === 'patroni' && hasApplication ? new StatementErrorRecorder(record, hasApplication) : undefined;
+      const statementErrors =
+        node.role === 'patroni' && hasApplication ? new StatementErrorRecorder(record, hasApplication) : undefined;
       return new LogObserver({
         remoteOf: remotes.remoteOf,
         node,

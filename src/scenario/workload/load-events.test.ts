@@ -93,20 +93,23 @@ describe('the writers', () => {
     ['ends its backend', { code: '57P01', severity: 'FATAL' }, 'indeterminate', '57P01'],
     ['is stored without an answer', 'close', 'indeterminate', 'CLOSED'],
     ['hangs', 'hang', 'indeterminate', 'TIMEOUT'],
-  ] as const)('record a write that %s, never repeat it, and go on in a new session', async ([, reply, outcome, code]) => {
-    const { node, collect } = await prepare('write', {}, { writers: 1 });
-    node.reply = ({ values }) => (values[1] === '3' ? reply : undefined);
-    const writes = await collect(6);
-    const failed = node.received.find(({ values }) => values[1] === '3');
-    const nth = node.received.filter(({ session }) => session === failed.session).length;
-    const base = { kind: 'write', unc: 0, src: 'writer-40', writer: 40, seq: 3, stage: 'execute', nth };
-    const rest = { message: reply.message ?? expect.any(String), startMs: expect.any(Number), t: expect.any(Number) };
-    expect(writes.filter((one) => one.outcome !== 'ok')).toEqual([{ ...base, outcome, code, ...rest }]);
-    expect(failed.values[2]).toBe(String(Math.round(writes[2].startMs * 1000)));
-    expect(writes[2].t - writes[2].startMs >= TIMEOUT_MS).toBe(reply === 'hang');
-    expect(node.received.map(({ values }) => Number(values[1]))).toEqual(writes.map((_, n) => n + 1));
-    expect(node.received[3].session).toBeGreaterThan(failed.session);
-  });
+  ] as const)(
+    'record a write that %s, never repeat it, and go on in a new session',
+    async ([, reply, outcome, code]) => {
+      const { node, collect } = await prepare('write', {}, { writers: 1 });
+      node.reply = ({ values }) => (values[1] === '3' ? reply : undefined);
+      const writes = await collect(6);
+      const failed = node.received.find(({ values }) => values[1] === '3');
+      const nth = node.received.filter(({ session }) => session === failed.session).length;
+      const base = { kind: 'write', unc: 0, src: 'writer-40', writer: 40, seq: 3, stage: 'execute', nth };
+      const rest = { message: reply.message ?? expect.any(String), startMs: expect.any(Number), t: expect.any(Number) };
+      expect(writes.filter((one) => one.outcome !== 'ok')).toEqual([{ ...base, outcome, code, ...rest }]);
+      expect(failed.values[2]).toBe(String(Math.round(writes[2].startMs * 1000)));
+      expect(writes[2].t - writes[2].startMs >= TIMEOUT_MS).toBe(reply === 'hang');
+      expect(node.received.map(({ values }) => Number(values[1]))).toEqual(writes.map((_, n) => n + 1));
+      expect(node.received[3].session).toBeGreaterThan(failed.session);
+    },
+  );
 
   it('name the read-only node that refuses them, and ask a session for that only once', async () => {
     const { node, collect } = await prepare('write', REPLICA, { probes: 1 });
@@ -137,9 +140,7 @@ describe('the readers', () => {
     const { node, other, collect } = await prepare('read', columns);
     const reads = await collect(10);
     const base = { kind: 'read', unc: 0, stage: 'execute', outcome: 'ok', startMs: expect.any(Number) };
-    expect(reads).toEqual(
-      reads.map(({ reader, t }) => ({ ...base, t, reader, src: `reader-${reader}`, ...answer })),
-    );
+    expect(reads).toEqual(reads.map(({ reader, t }) => ({ ...base, t, reader, src: `reader-${reader}`, ...answer })));
     expect(new Set(reads.map(({ reader }) => reader))).toEqual(new Set([40, 41]));
     expect([node.received.length, node.stored, other.logins]).toEqual([reads.length, [], []]);
     expect(node.logins[0]).toContain('patroni-chaos reader');
@@ -233,9 +234,13 @@ it("each further route has its own ports and numbers, and its name on all of its
   ];
   const loads = routeLoads({ ...config, routes } as never, context);
   const listSeen = () =>
-    new Set(all.filter(({ outcome }) => outcome === 'ok').flatMap(({ kind, route, writer, reader, node: by }) =>
-      by ? `${route} ${kind} ${Math.floor((writer ?? reader) / 1000)} ${by}` : [],
-    ));
+    new Set(
+      all
+        .filter(({ outcome }) => outcome === 'ok')
+        .flatMap(({ kind, route, writer, reader, node: by }) =>
+          by ? `${route} ${kind} ${Math.floor((writer ?? reader) / 1000)} ${by}` : [],
+        ),
+    );
   for (const load of loads) load.start();
   await until(() => listSeen().size >= 4);
   node.login = other.login = 'hang';

@@ -120,19 +120,32 @@ describe('the probe of a primary', () => {
     ['is refused', { code: '53100' }, 'rejected', '53100'],
     ['ends its backend', TERMINATED, 'indeterminate', '57P01'],
     ['loses its connection', 'close', 'indeterminate', 'CLOSED'],
-  ] as const)('records a write that %s, and goes on with a new session and number', async ([, reply, outcome, code]) => {
-    const { node, runUntil, writes, looks } = await probeNode();
-    node.reply = ({ values }) => (values[1] === '1' ? reply : undefined);
-    await runUntil(100);
-    const failure = { unc: 0, src: 'probe', target: 'db1', startMs: 0, t: 0, seq: 1, stage: 'execute', outcome, code };
-    expect(writes()).toEqual([
-      { kind: 'direct-write', ...failure, message: expect.any(String) },
-      expect.objectContaining({ seq: 2, outcome: 'ok' }),
-    ]);
-    expect(looks().map((look) => look.outcome)).toEqual(['ok', 'ok']);
-    expect(node.received.at(-1)?.session).toBe(2);
-    await until(() => node.sockets.size === 1);
-  });
+  ] as const)(
+    'records a write that %s, and goes on with a new session and number',
+    async ([, reply, outcome, code]) => {
+      const { node, runUntil, writes, looks } = await probeNode();
+      node.reply = ({ values }) => (values[1] === '1' ? reply : undefined);
+      await runUntil(100);
+      const failure = {
+        unc: 0,
+        src: 'probe',
+        target: 'db1',
+        startMs: 0,
+        t: 0,
+        seq: 1,
+        stage: 'execute',
+        outcome,
+        code,
+      };
+      expect(writes()).toEqual([
+        { kind: 'direct-write', ...failure, message: expect.any(String) },
+        expect.objectContaining({ seq: 2, outcome: 'ok' }),
+      ]);
+      expect(looks().map((look) => look.outcome)).toEqual(['ok', 'ok']);
+      expect(node.received.at(-1)?.session).toBe(2);
+      await until(() => node.sockets.size === 1);
+    },
+  );
 
   it('records a write without an answer as indeterminate', async () => {
     const { node, runUntil, writes } = await probeNode({}, { target: { statementTimeoutMs: 500 } });
@@ -184,7 +197,9 @@ describe('the probe of a replica', () => {
     const { node, runUntil, looks, writes, patient } = await probeNode(REPLICA);
     await runUntil(3000);
     const status = { inRecovery: true, timeline: 3, lsn: '0/5000', receivedLsn: '0/6000', walReceiver: 'streaming' };
-    expect(looks()).toMatchObject(Array.from({ length: 16 }, (_, n) => ({ startMs: 200 * n, outcome: 'ok', ...status })));
+    expect(looks()).toMatchObject(
+      Array.from({ length: 16 }, (_, n) => ({ startMs: 200 * n, outcome: 'ok', ...status })),
+    );
     const refusal = { outcome: 'rejected', code: '25006', stage: 'execute', target: 'db1' };
     expect(writes()).toMatchObject([0, 1, 2, 3].map((n) => ({ startMs: 1000 * n, seq: n + 1, ...refusal })));
     expect([node.logins.length, patient()]).toEqual([1, []]);
@@ -247,17 +262,20 @@ describe('the probe of a node that fails', () => {
   it.for([
     [{ code: '53200' }, 'rejected', '53200'],
     ['close', 'indeterminate', 'CLOSED'],
-  ] as const)('records a look that ends with %j, writes nothing then, and connects anew', async ([reply, outcome, code]) => {
-    const { node, events, runUntil } = await probeNode();
-    node.reply = ({ session }) => (session === 1 ? reply : undefined);
-    await runUntil(100);
-    expect(events).toMatchObject([
-      { kind: 'probe', target: 'db1', stage: 'execute', outcome, code },
-      { kind: 'probe', startMs: 100, outcome: 'ok' },
-      { kind: 'direct-write', outcome: 'ok' },
-    ]);
-    expect(events[0]).not.toHaveProperty('inRecovery');
-  });
+  ] as const)(
+    'records a look that ends with %j, writes nothing then, and connects anew',
+    async ([reply, outcome, code]) => {
+      const { node, events, runUntil } = await probeNode();
+      node.reply = ({ session }) => (session === 1 ? reply : undefined);
+      await runUntil(100);
+      expect(events).toMatchObject([
+        { kind: 'probe', target: 'db1', stage: 'execute', outcome, code },
+        { kind: 'probe', startMs: 100, outcome: 'ok' },
+        { kind: 'direct-write', outcome: 'ok' },
+      ]);
+      expect(events[0]).not.toHaveProperty('inRecovery');
+    },
+  );
 
   it('gets no patient write once it shuts down', async () => {
     const { node, runUntil } = await probeNode();

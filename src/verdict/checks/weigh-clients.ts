@@ -16,7 +16,9 @@ export function clientOutcomesOf(analysis: Analysis): ClientOutcome[] {
   const requests = new Map(
     starts.map(({ client }) => [client, markStored(client, byClient.get(client) ?? [], analysis)]),
   );
-  const ofApplications = new Map(starts.filter(isApplication).map(({ client }) => [client, requests.get(client) ?? []]));
+  const ofApplications = new Map(
+    starts.filter(isApplication).map(({ client }) => [client, requests.get(client) ?? []]),
+  );
   const context = { faultMs: findFaultMs(analysis), hasOtherPrograms: hasOtherPrograms(analysis) };
   const errors = attributeErrors(analysis.facts.clients.statementErrors, ofApplications, context);
   return starts

@@ -7,7 +7,7 @@ import { readStoredRun } from '../stored-run.js';
 // The limit is 8 s in the first, whose writers fail for 7.8 s, and 7 s in the second.
 it.each([
   ['old-leader-refuses-briefly', 10.3],
-  ['old-leader-refuses', 11.3],
+  ['old-leader-refuses', 11.1],
 ])("%s counts HAProxy's checks at their worst, and shortens them", (name, worstS) => {
   const { scenario, events } = readStoredRun(`trials/${name}`);
   const { checks, outages, causes } = judge(scenarioSchema.parse(scenario), events);

@@ -59,7 +59,11 @@ function judgeClients(analysis: Analysis): Finding {
   }
   for (const { name, service, doubt } of all)
     if (doubt)
-      return inconclusive(EXPECTED, '–', `the ${service ? 'service' : 'client'} ${name} ${doubt.text}. ${doubt.remedy}`);
+      return inconclusive(
+        EXPECTED,
+        '–',
+        `the ${service ? 'service' : 'client'} ${name} ${doubt.text}. ${doubt.remedy}`,
+      );
   const unknown = all.find(({ state }) => state === 'unknown');
   if (unknown) return inconclusive(EXPECTED, '–', `the client ${unknown.name} ${describeClient(unknown)}`);
   for (const client of all) {

@@ -1,6 +1,10 @@
 import { listUnexcusedPlaces, neverAnsweredOf } from '../../measure/drill/hang.js';
 import { compareOutage, pickGravest } from '../compare.js';
-import { findConnectionExpectation, findConnectionLimit, listHungConnections } from '../../measure/outage/unanswered.js';
+import {
+  findConnectionExpectation,
+  findConnectionLimit,
+  listHungConnections,
+} from '../../measure/outage/unanswered.js';
 import { defineCheck, fail, inconclusive, pass } from '../check.js';
 import { isCutShort } from '../../measure/outage/downtime.js';
 import { plural } from '../../../core/units.js';

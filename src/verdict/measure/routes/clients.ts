@@ -247,7 +247,8 @@ export function describeClient(client: ClientOutcome): string {
   if (state === 'unknown') return client.doubt?.text ?? 'was not observed from before the fault to the end';
   const flaw = client.service?.recovery && describeFlaw(client.service.recovery);
   const aloneMs = isApplication(client) ? totalOf(findLastExcess(client)) : 0;
-  const although = aloneMs > RECONNECT_MS ? `, although the cluster had taken writes for ${formatDuration(aloneMs)}` : '';
+  const although =
+    aloneMs > RECONNECT_MS ? `, although the cluster had taken writes for ${formatDuration(aloneMs)}` : '';
   if (state === 'not-recovered') return flaw ?? `had not recovered after ${formatDuration(outageMs)}${although}`;
   if (outageMs === 0) return 'was never down';
   const heal = outlastedFault ? ', and was still down when the fault was healed' : '';
@@ -301,8 +302,6 @@ function describeLateRows({ name, service }: ClientOutcome): string[] {
 
 /** Limits the headline's sentence on lost writes to those that were looked for. */
 export function describeUncheckedData(clients: readonly ClientOutcome[]): string {
-  const names = clients
-    .filter((one) => isApplication(one) && one.lost === null)
-    .map(({ name }) => name);
+  const names = clients.filter((one) => isApplication(one) && one.lost === null).map(({ name }) => name);
   return names.length === 0 ? '' : `The data of ${formatList(names)} was not checked.`;
 }

@@ -46,8 +46,16 @@ describe('a function whose answers may say nothing about the database', () => {
     ['never fails, but only reads', { backMs: 0, start: { isReadOnly: true, usedDatabase: undefined } }, 'pass'],
     ['hides one error in the middle of the outage', { answer: succeedAt(20_000) }, 'inconclusive'],
     ['succeeds as soon as the new leader takes writes', { backMs: 31_000 }, 'pass'],
-    ['retries until it succeeds', { backMs: 0, answer: (t) => (t > AT.killed && t < 31_000 ? { t: 31_200 } : {}) }, 'pass'],
-    ['sends nothing in a run without an outage', { backMs: 0, builder: steady(), start: { usedDatabase: false } }, 'inconclusive'],
+    [
+      'retries until it succeeds',
+      { backMs: 0, answer: (t) => (t > AT.killed && t < 31_000 ? { t: 31_200 } : {}) },
+      'pass',
+    ],
+    [
+      'sends nothing in a run without an outage',
+      { backMs: 0, builder: steady(), start: { usedDatabase: false } },
+      'inconclusive',
+    ],
     ['sends statements in a run without an outage', { backMs: 0, builder: steady() }, 'pass'],
   ])('and that %s', (_name, options, verdict) => {
     const { verdict: found, doubt } = judgeFunction(options);
@@ -61,13 +69,17 @@ describe('a function whose answers may say nothing about the database', () => {
     const builder = steady()
       .without(({ kind, t }) => (kind === 'write' || kind === 'direct-write') && t > 10_000 && t < 15_000)
       .fails({ from: 10_005, to: 15_000 })
-      .fault({ fault: 'kill', target: 'haproxy', node: 'haproxy1' }, { effective: 10_000, healing: 14_500, healed: 14_900 });
+      .add({ kind: 'container', t: 10_000, unc: 0, src: 'docker', node: 'haproxy1', action: 'die' });
     expect(judgeFunction({ backMs: 0, builder, start: { route } }).verdict).toBe(verdict);
   });
 
   it('and beside which a replica goes on refusing statements', () => {
     const builder = leaderKill();
-    const error = { node: 'patroni1', message: 'cannot execute INSERT in a read-only transaction', statement: 'INSERT' };
+    const error = {
+      node: 'patroni1',
+      message: 'cannot execute INSERT in a read-only transaction',
+      statement: 'INSERT',
+    };
     for (let t = 33_000; t < AT.drain; t += 1000)
       builder.add({ kind: 'statement-error', t: t - 2, unc: 0, src: 'log', count: 1, ...error });
     expect(judgeFunction({ backMs: 32_000, builder })).toMatchObject({

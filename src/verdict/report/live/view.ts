@@ -90,7 +90,13 @@ function nodeLine(node: LiveNode, leads: boolean, name: number, width: number, c
     width,
   );
   return (
-    node.role === 'primary' ? c.green : node.role === 'down' ? c.red : ['starting', 'stopping'].includes(node.role) ? c.yellow : String
+    node.role === 'primary'
+      ? c.green
+      : node.role === 'down'
+        ? c.red
+        : ['starting', 'stopping'].includes(node.role)
+          ? c.yellow
+          : String
   )(line);
 }
 

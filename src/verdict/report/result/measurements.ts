@@ -1,4 +1,5 @@
 import { findCheck, hasTag, nameCheck, type CheckName } from '../../checks/index.js';
+import { findRouteEnd } from '../../explain/outage-end.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { isDoubt, tellingCheck } from '../../checks/verdict.js';
 import type { Measurement } from '../document/model.js';
@@ -31,8 +32,13 @@ export function listMeasurements(result: RunResult, headline: Headline): Measure
   const outages = listOutages(result, headline);
   const kept = [...main].flatMap(([name, row]) => (row && !missed.has(name) ? { name, row } : []));
   if (result.verdict !== 'pass') {
-    const isOldLeaderBack = (row: Measurement): boolean => row.name === OLD_LEADER && result.rejoin.ms !== null;
-    const answers = kept.filter(({ name, row }) => name === 'lost-writes' || name === 'stale-writes' || isOldLeaderBack(row));
+    // A failover that only took too long has the same answers as one that passed.
+    const isLate = findCheck(result.checks, 'write-outage')?.verdict === 'fail' && !findRouteEnd(result);
+    const isOldLeaderBack = (row: Measurement): boolean =>
+      isLate && row.name === OLD_LEADER && result.rejoin.ms !== null;
+    const answers = kept.filter(
+      ({ name, row }) => name === 'lost-writes' || name === 'stale-writes' || isOldLeaderBack(row),
+    );
     const all = [...listRulings(result), ...outages, ...missed.values(), ...answers.map(({ row }) => row)];
     return all.toSorted(compareVerdicts);
   }
