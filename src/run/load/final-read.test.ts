@@ -32,20 +32,26 @@ const STARTING = { code: '57P03', message: 'the database system is starting up' 
 /** A node with that ledger. `replies` go by the text of a statement. */
 async function startNode(columns: Row = {}, replies: Record<string, Reply> = {}): Promise<FakeNode> {
   const node = await FakeNode.start({ rows: LEDGER.rows, direct_rows: 5, ...columns });
-  const all = { [SELECT_RUNS]: RUNS, [SELECT_DUPLICATES]: LEDGER.duplicated, ...replies };
+  const all: Record<string, Reply> = { [SELECT_RUNS]: RUNS, [SELECT_DUPLICATES]: LEDGER.duplicated, ...replies };
   node.reply = ({ text }) => all[text];
   return node;
 }
 
+interface Options {
+  consumers?: Record<string, FakeNode>;
+  parameters?: Record<string, string>;
+  down?: string[];
+}
+
 /** Returns the events by node. The targets have the short timeouts of the probe. */
-async function read(members: Record<string, FakeNode>, { consumers = {}, parameters = undefined, down = [] } = {}) {
+async function read(members: Record<string, FakeNode>, { consumers = {}, parameters, down = [] }: Options = {}) {
   const toTarget = ({ target }: FakeNode) => ({ ...target, connectTimeoutMs: 1, statementTimeoutMs: 1 });
   const targets = {
     direct: Object.fromEntries(Object.entries(members).map(([name, node]) => [name, toTarget(node)])),
     consumers: Object.entries(consumers).map(([node, one]) => ({ node, session: toTarget(one) })),
   };
-  const events = [];
-  await readAllLedgers(targets as never, { now: () => 77 } as never, (one) => void events.push(one), parameters, down);
+  const events: { node: string; settings?: object }[] = [];
+  await readAllLedgers(targets as never, { now: () => 77 } as never, (one) => void events.push(one as never), parameters, down);
   return events.sort((a, b) => a.node.localeCompare(b.node));
 }
 
@@ -83,7 +89,7 @@ it('records a consumer with its rows alone, or with its error', async () => {
   const consumers = { copy: await startNode(), lost: await startNode({}, { [SELECT_RUNS]: 'close' }) };
   expect(await read({}, { consumers })).toStrictEqual([
     { kind: 'consumer-read', ...BASE, node: 'copy', ok: true, ...LEDGER },
-    { kind: 'consumer-read', ...BASE, node: 'lost', ok: false, message: expect.stringContaining('terminated') },
+    { kind: 'consumer-read', ...BASE, node: 'lost', ok: false, message: expect.stringContaining('terminated') as string },
   ]);
 });
 
@@ -94,7 +100,7 @@ it('waits for a member that starts, and tries one that is known to be down only 
   const reading = read(members, { down: ['down', 'up'] });
   await sleep(3000);
   members.down.login = members.late.login = undefined;
-  const failure = { ok: false, message: expect.stringContaining(STARTING.message) };
+  const failure = { ok: false, message: expect.stringContaining(STARTING.message) as string };
   expect(await reading).toMatchObject([failure, { ok: true, ...LEDGER }, failure, { ok: true, ...LEDGER }]);
   expect(members.down.logins).toHaveLength(1);
 });
@@ -108,7 +114,7 @@ it('waits long for a large ledger, but not for ever', async () => {
   await sleep(30_000);
   members.slow.resume();
   expect(await reading).toMatchObject([
-    { ok: false, message: expect.stringContaining('no answer') },
+    { ok: false, message: expect.stringContaining('no answer') as string },
     { ok: true, ...LEDGER },
   ]);
 });

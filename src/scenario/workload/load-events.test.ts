@@ -6,9 +6,11 @@ import { ConnectionLimit } from './connection-limit.js';
 import { readLoad, writeLoad } from './load.js';
 import { ProxyReachability } from './proxy-reachability.js';
 import { routeLoads } from './route-loads.js';
-import { FakeNode, type Row } from './testing/fake-node.js';
+import { FakeNode, type Recorded, type Row } from './testing/fake-node.js';
 import { routeTarget } from './testing/route-target.js';
 
+const A_NUMBER = expect.any(Number) as number;
+const A_TEXT = expect.any(String) as string;
 const TIMEOUT_MS = 3000;
 const REPLICA = { node: 'patroni2', in_recovery: true };
 
@@ -27,8 +29,10 @@ async function prepare(kind: 'write' | 'read', columns: Row = {}, more = {}) {
     routeTarget([{ host, port }], { connectTimeoutMs: TIMEOUT_MS, statementTimeoutMs: TIMEOUT_MS });
   const [readWrite, readOnly] = (kind === 'write' ? [node, other] : [other, node]).map(toTarget);
   const clock = clockFrom(newClockOrigin());
-  const [all, events] = [[], []];
-  const record = (event) => {
+  const all: Recorded[] = [];
+  const events: Recorded[] = [];
+  const record = (given: object) => {
+    const event = given as Recorded;
     all.push(event);
     if (event.kind === kind) events.push(event);
   };
@@ -66,11 +70,11 @@ describe('the writers', () => {
   it('record who answered and where its WAL stood, and on a new session when the server began to answer', async () => {
     const writes = await (await prepare('write')).collect(10);
     const [first, last] = [writes.find(({ writer }) => writer === 41), writes.findLast(({ writer }) => writer === 41)];
-    const times = { startMs: expect.any(Number), t: expect.any(Number) };
+    const times = { startMs: A_NUMBER, t: A_NUMBER };
     const base = { kind: 'write', unc: 0, src: 'writer-41', writer: 41, stage: 'execute', outcome: 'ok', ...times };
     const answer = { node: 'patroni1', inRecovery: false, timeline: 3, lsn: '0/5000' };
-    expect(first).toEqual({ ...base, ...answer, seq: 1, firstByteMs: expect.any(Number) });
-    expect(last).toEqual({ ...base, ...answer, seq: expect.any(Number) });
+    expect(first).toEqual({ ...base, ...answer, seq: 1, firstByteMs: A_NUMBER });
+    expect(last).toEqual({ ...base, ...answer, seq: A_NUMBER });
     expect([first.startMs <= first.firstByteMs, first.firstByteMs <= first.t]).toEqual([true, true]);
   });
 
@@ -102,7 +106,7 @@ describe('the writers', () => {
       const failed = node.received.find(({ values }) => values[1] === '3');
       const nth = node.received.filter(({ session }) => session === failed.session).length;
       const base = { kind: 'write', unc: 0, src: 'writer-40', writer: 40, seq: 3, stage: 'execute', nth };
-      const rest = { message: reply.message ?? expect.any(String), startMs: expect.any(Number), t: expect.any(Number) };
+      const rest = { message: code === '53100' ? 'disk full' : A_TEXT, startMs: A_NUMBER, t: A_NUMBER };
       expect(writes.filter((one) => one.outcome !== 'ok')).toEqual([{ ...base, outcome, code, ...rest }]);
       expect(failed.values[2]).toBe(String(Math.round(writes[2].startMs * 1000)));
       expect(writes[2].t - writes[2].startMs >= TIMEOUT_MS).toBe(reply === 'hang');
@@ -135,11 +139,11 @@ describe('the readers', () => {
       { ...REPLICA, newest_us: 12_500 },
       { node: 'patroni2', inRecovery: true, newestSentMs: 12.5 },
     ],
-    [{ newest_us: 0 }, { node: 'patroni1', inRecovery: false, newestSentMs: 0, openedMs: expect.any(Number) }],
+    [{ newest_us: 0 }, { node: 'patroni1', inRecovery: false, newestSentMs: 0, openedMs: A_NUMBER }],
   ] as const)('record who answered, and how fresh its data was: %j', async ([columns, answer]) => {
     const { node, other, collect } = await prepare('read', columns);
     const reads = await collect(10);
-    const base = { kind: 'read', unc: 0, stage: 'execute', outcome: 'ok', startMs: expect.any(Number) };
+    const base = { kind: 'read', unc: 0, stage: 'execute', outcome: 'ok', startMs: A_NUMBER };
     expect(reads).toEqual(reads.map(({ reader, t }) => ({ ...base, t, reader, src: `reader-${reader}`, ...answer })));
     expect(new Set(reads.map(({ reader }) => reader))).toEqual(new Set([40, 41]));
     expect([node.received.length, node.stored, other.logins]).toEqual([reads.length, [], []]);
@@ -164,7 +168,7 @@ describe('the readers', () => {
     const { node, collect } = await prepare('read', REPLICA, { readers: 1 });
     node.reply = () => (node.received.length === 3 ? reply : undefined);
     const reads = await collect(6);
-    const base = { kind: 'read', unc: 0, src: 'reader-40', reader: 40, stage: 'execute', message: expect.any(String) };
+    const base = { kind: 'read', unc: 0, src: 'reader-40', reader: 40, stage: 'execute', message: A_TEXT };
     const { startMs, t } = reads[2];
     expect(reads.filter((one) => one.outcome !== 'ok')).toEqual([{ ...base, outcome, code, startMs, t }]);
     expect(t - startMs >= TIMEOUT_MS).toBe(reply === 'hang');
@@ -188,7 +192,7 @@ describe.for([
     await until(() => events.length >= 2);
     node.login = undefined;
     await until(() => events.at(-1).outcome === 'ok');
-    const base = { kind, unc: 0, src: `${role}-40`, [role]: 40, stage: 'connect', message: expect.any(String) };
+    const base = { kind, unc: 0, src: `${role}-40`, [role]: 40, stage: 'connect', message: A_TEXT };
     const { startMs, t } = events[0];
     expect(events[0]).toEqual({ ...base, outcome: 'rejected', code, startMs, t, ...(kind === 'write' && { seq: 1 }) });
     expect(t - startMs >= TIMEOUT_MS).toBe(login === 'hang');
@@ -238,7 +242,7 @@ it("each further route has its own ports and numbers, and its name on all of its
       all
         .filter(({ outcome }) => outcome === 'ok')
         .flatMap(({ kind, route, writer, reader, node: by }) =>
-          by ? `${route} ${kind} ${Math.floor((writer ?? reader) / 1000)} ${by}` : [],
+          by ? `${route} ${kind} ${Math.floor((reader ?? writer) / 1000)} ${by}` : [],
         ),
     );
   for (const load of loads) load.start();

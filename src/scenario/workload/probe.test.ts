@@ -2,12 +2,13 @@ import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { nameNodes, nameOfNode } from './node-identity.js';
 import { NodeProbe } from './probe.js';
-import { FakeNode, type Received, type Row } from './testing/fake-node.js';
+import { FakeNode, type Received, type Recorded, type Row } from './testing/fake-node.js';
 import { refusing } from './testing/fake-server.js';
 
 const REPLICA = { in_recovery: true, received_lsn: '0/6000', wal_receiver: 'streaming' };
 const SHUTTING_DOWN = { code: '57P03', message: 'the database system is shutting down' };
 const TERMINATED = { code: '57P01', severity: 'FATAL' };
+const A_TEXT = expect.any(String) as string;
 const WALL_MS = 1_800_000_000_000;
 
 const isPatient = ({ text }: Received) => text.includes('clock_timestamp');
@@ -21,7 +22,7 @@ async function until(isSo: () => unknown): Promise<void> {
 /** A probe of the node `db1`, on a clock that moves only while the probe and its patient writer both wait. */
 async function probeNode(columns: Row = {}, { target = {}, context = {} } = {}) {
   const node = await FakeNode.start(columns);
-  const events = [];
+  const events: Recorded[] = [];
   const time = { nowMs: 0 };
   let resting: { dueMs: number; wake: () => void }[] = [];
   const ticker = {
@@ -30,7 +31,7 @@ async function probeNode(columns: Row = {}, { target = {}, context = {} } = {}) 
       new Promise<void>((wake) => (ticker.isRunning ? resting.push({ dueMs: time.nowMs + ms, wake }) : wake())),
   };
   const clock = { now: () => time.nowMs, fromWall: (ms: number) => ms - WALL_MS };
-  const record = (event) => void events.push(event);
+  const record = (event: Recorded) => void events.push(event);
   const probe = new NodeProbe('db1', { ...node.target, ...target }, {
     clock,
     record,
@@ -138,7 +139,7 @@ describe('the probe of a primary', () => {
         code,
       };
       expect(writes()).toEqual([
-        { kind: 'direct-write', ...failure, message: expect.any(String) },
+        { kind: 'direct-write', ...failure, message: A_TEXT },
         expect.objectContaining({ seq: 2, outcome: 'ok' }),
       ]);
       expect(looks().map((look) => look.outcome)).toEqual(['ok', 'ok']);
@@ -243,7 +244,7 @@ describe('the probe of a node that fails', () => {
     node.login = login;
     await runUntil(pauseMs);
     const failure = { kind: 'probe', unc: 0, src: 'probe', target: 'db1', stage: 'connect', outcome: 'rejected', code };
-    expect(events).toEqual([0, pauseMs].map((t) => ({ ...failure, startMs: t, t, message: expect.any(String) })));
+    expect(events).toEqual([0, pauseMs].map((t) => ({ ...failure, startMs: t, t, message: A_TEXT })));
     node.login = undefined;
     await runUntil(2 * pauseMs + 100);
     expect(looks().slice(2)).toMatchObject([0, 100].map((ms) => ({ outcome: 'ok', startMs: 2 * pauseMs + ms })));

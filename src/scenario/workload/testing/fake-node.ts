@@ -1,5 +1,6 @@
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
+import type { Write } from '../../../history/events.js';
 import type { SessionTarget } from '../session.js';
 import { BOUND, dataRow, message, PARSED, READY } from './scripted-server.js';
 
@@ -10,6 +11,17 @@ export interface Received {
   /** The number of its session, from 1. */
   session: number;
   isWrite: boolean;
+}
+
+/** An event of the probe or the load, with the fields of any kind that tests look at. */
+export interface Recorded extends Omit<Write, 'kind' | 'outcome'> {
+  kind: string;
+  outcome: string;
+  reader?: number;
+  openedMs?: number;
+  walReceiver?: string | null;
+  count?: number;
+  fromMs?: number;
 }
 
 type Value = string | number | boolean | null;

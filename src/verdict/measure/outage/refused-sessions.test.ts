@@ -8,7 +8,7 @@ const STEPS = [{ ...FAULT, hold: '25s' }, { heal: 'all' }] as const;
 const HEAL_MS = 35_000;
 
 /** A fault from 10 s to 35 s. Writer 3 is refused every `everyMs` from 12 s on, and writes again at `backMs`. */
-function judgeRefusals({ everyMs, lastMs, backMs }, rtoMs: number) {
+function judgeRefusals({ everyMs, lastMs, backMs }: Record<'everyMs' | 'lastMs' | 'backMs', number>, rtoMs: number) {
   const builder = history()
     .start()
     .config()

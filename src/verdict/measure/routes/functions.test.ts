@@ -4,8 +4,18 @@ import { judge } from '../../judge/judge.js';
 import { upgradeResult } from '../../report/upgrade-result.js';
 import { AT, leaderKill, scenario, steady } from '../../judge/testing/cases.js';
 
+interface Options {
+  fromMs?: number;
+  backMs?: number;
+  toMs?: number;
+  /** How the call that ends at that time differs. */
+  answer?: (t: number) => object;
+  builder?: ReturnType<typeof leaderKill>;
+  start?: object;
+}
+
 /** leaderKill with a function that is called every second, and fails from the kill until `backMs`. */
-function judgeFunction(options, rtoMs?: number) {
+function judgeFunction(options: Options, rtoMs?: number) {
   const { fromMs = 2000, backMs = 40_000, toMs = AT.drain, answer = () => ({}), builder = leaderKill() } = options;
   const base = { unc: 0, src: 'app', client: 'app' };
   const start = { writer, route: 'haproxy', settings: {}, isFunction: true, usedDatabase: true, ...options.start };
@@ -48,7 +58,7 @@ describe('a function whose answers may say nothing about the database', () => {
     ['succeeds as soon as the new leader takes writes', { backMs: 31_000 }, 'pass'],
     [
       'retries until it succeeds',
-      { backMs: 0, answer: (t) => (t > AT.killed && t < 31_000 ? { t: 31_200 } : {}) },
+      { backMs: 0, answer: (t: number) => (t > AT.killed && t < 31_000 ? { t: 31_200 } : {}) },
       'pass',
     ],
     [
@@ -89,7 +99,7 @@ describe('a function whose answers may say nothing about the database', () => {
   });
 });
 
-it.each([
+it.each<[string, Record<string, string | number>, string]>([
   ['keeps-failing', { message: 'timeout exceeded when trying to connect' }, 'drivers.md#recommended-settings'],
   ['closed', { message: 'Cannot use a pool after calling end on the pool' }, 'onTestFinished'],
   ['read-only', { code: '25006', message: 'cannot execute INSERT' }, '25006'],
@@ -97,8 +107,8 @@ it.each([
 ])('one that stays down has the cause %s, from what it did since the cluster was back', (kind, late, remedy) => {
   const answer = (t: number) => (t > AT.firstAck ? late : { message: 'read ECONNRESET' });
   const client = judgeFunction({ backMs: Infinity, answer });
-  expect(client).toMatchObject({ verdict: 'fail', needsLogs: false, usualError: late.message ?? 'read ECONNRESET' });
-  expect(client.cause).toMatchObject({ kind, remedy: expect.stringContaining(remedy) });
+  expect(client).toMatchObject({ verdict: 'fail', needsLogs: false, usualError: late['message'] ?? 'read ECONNRESET' });
+  expect(client.cause).toMatchObject({ kind, remedy: expect.stringContaining(remedy) as string });
   expect(client.reason).toContain('taken writes for 13.9 s');
 });
 
