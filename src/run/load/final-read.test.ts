@@ -51,7 +51,13 @@ async function read(members: Record<string, FakeNode>, { consumers = {}, paramet
     consumers: Object.entries(consumers).map(([node, one]) => ({ node, session: toTarget(one) })),
   };
   const events: { node: string; settings?: object }[] = [];
-  await readAllLedgers(targets as never, { now: () => 77 } as never, (one) => void events.push(one as never), parameters, down);
+  await readAllLedgers(
+    targets as never,
+    { now: () => 77 } as never,
+    (one) => void events.push(one as never),
+    parameters,
+    down,
+  );
   return events.sort((a, b) => a.node.localeCompare(b.node));
 }
 
@@ -89,7 +95,13 @@ it('records a consumer with its rows alone, or with its error', async () => {
   const consumers = { copy: await startNode(), lost: await startNode({}, { [SELECT_RUNS]: 'close' }) };
   expect(await read({}, { consumers })).toStrictEqual([
     { kind: 'consumer-read', ...BASE, node: 'copy', ok: true, ...LEDGER },
-    { kind: 'consumer-read', ...BASE, node: 'lost', ok: false, message: expect.stringContaining('terminated') as string },
+    {
+      kind: 'consumer-read',
+      ...BASE,
+      node: 'lost',
+      ok: false,
+      message: expect.stringContaining('terminated') as string,
+    },
   ]);
 });
 

@@ -81,7 +81,9 @@ describe('the writers', () => {
   it('take the node and the timeline from each answer, also on a session that they keep', async () => {
     const { node, collect } = await prepare('write', {}, { writers: 1 });
     const moved = { node: 'patroni2', timeline: 4, lsn: '0/7000' };
-    node.reply = ({ values }) => void (values[1] === '4' && Object.assign(node.columns, moved));
+    node.reply = ({ values }) => {
+      if (values[1] === '4') Object.assign(node.columns, moved);
+    };
     expect((await collect(4)).slice(2, 4)).toMatchObject([{ node: 'patroni1', timeline: 3, lsn: '0/5000' }, moved]);
   });
 
@@ -169,7 +171,7 @@ describe('the readers', () => {
     node.reply = () => (node.received.length === 3 ? reply : undefined);
     const reads = await collect(6);
     const base = { kind: 'read', unc: 0, src: 'reader-40', reader: 40, stage: 'execute', message: A_TEXT };
-    const { startMs, t } = reads[2];
+    const { startMs, t } = reads[2] as Recorded;
     expect(reads.filter((one) => one.outcome !== 'ok')).toEqual([{ ...base, outcome, code, startMs, t }]);
     expect(t - startMs >= TIMEOUT_MS).toBe(reply === 'hang');
     expect(node.received[3].session).toBeGreaterThan(node.received[2].session);
@@ -193,7 +195,7 @@ describe.for([
     node.login = undefined;
     await until(() => events.at(-1).outcome === 'ok');
     const base = { kind, unc: 0, src: `${role}-40`, [role]: 40, stage: 'connect', message: A_TEXT };
-    const { startMs, t } = events[0];
+    const { startMs, t } = events[0] as Recorded;
     expect(events[0]).toEqual({ ...base, outcome: 'rejected', code, startMs, t, ...(kind === 'write' && { seq: 1 }) });
     expect(t - startMs >= TIMEOUT_MS).toBe(login === 'hang');
     expect(events.map(({ seq }) => seq)).toEqual(events.map((_, n) => (kind === 'write' ? n + 1 : undefined)));

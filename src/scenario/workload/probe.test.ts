@@ -105,7 +105,9 @@ describe('the probe of a primary', () => {
 
   it('takes the role and the timeline of a write from that write, not from the look before it', async () => {
     const { node, runUntil, writes } = await probeNode();
-    node.reply = ({ isWrite }) => void (isWrite && Object.assign(node.columns, { timeline: 4 }));
+    node.reply = ({ isWrite }) => {
+      if (isWrite) node.columns['timeline'] = 4;
+    };
     await runUntil(0);
     expect(writes()).toMatchObject([{ timeline: 4 }]);
   });
