@@ -5,7 +5,7 @@ act: >
   Nothing while it fails over. If the old leader stays out afterwards, and its log shows that pg_rewind has failed,
   {do:reinit}.
 description: >
-  The leader's container is killed (SIGKILL), as in a power loss: the leader key is not released, so the replicas wait
+  The leader dies and falls silent, as in a power loss: the leader key is not released, so the replicas wait
   for its ttl to run out before one of them promotes. The writes that had not reached that replica are lost, within the
   bounds of asynchronous replication. Then the old leader is started again and has to come back as a replica.
 reference: Patroni's docs/replication_modes.rst

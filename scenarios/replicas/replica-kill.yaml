@@ -5,7 +5,7 @@ act: >
   Nothing at once: reads move to any other replica. Bring the dead replica back, and check that it streams (`patronictl
   list`).
 description: >
-  A replica is killed with its container and started again. Writers must not notice; reads move to the other
+  A replica dies with its host, and is started again. Writers must not notice; reads move to the other
   replica.
 reference: a lost replica causes no failover
 tags: [replica, acceptance]

@@ -12,6 +12,7 @@ stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill
     target: active-haproxy
+    silent: false # the program dies, and its host lives on
     hold: 10s
   - heal: all
 expect:

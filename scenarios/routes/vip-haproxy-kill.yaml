@@ -5,7 +5,7 @@ act: >
   Nothing: the virtual IP moves, and clients connect again. Bring the dead HAProxy back; the virtual IP then moves back,
   and that move ends every open session.
 description: >
-  The host with HAProxy and keepalived is killed (SIGKILL of its container). The other keepalived receives no
+  The host with HAProxy and keepalived dies. The other keepalived receives no
   advertisement for 3 × advert_int + skew and takes the virtual IP. Clients are on the stack's network and learn of
   it by gratuitous ARP. The first host is preferred, so the virtual IP goes back to it.
 reference: RFC 5798 6.1

@@ -14,6 +14,7 @@ stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill
     target: all-replicas
+    silent: false
     hold: 40s
   - heal: all
 expect:

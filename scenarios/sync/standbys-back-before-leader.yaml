@@ -16,6 +16,7 @@ stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill
     target: all-replicas
+    silent: false
     id: standbys
     hold: 10s
   - fault: kill

@@ -5,13 +5,15 @@ act: >
   Nothing at once: Patroni picks another synchronous standby, and commits go on. Bring the dead standby back soon: if
   the remaining standby fails too, the leader has none.
 description: >
-  With synchronous_mode writes wait for the standby that died until Patroni picks another. No failover, no loss.
+  With synchronous_mode writes wait for the standby whose programs have crashed until Patroni picks another. No
+  failover, no loss. A standby whose host falls silent costs more: see sync-standby-freeze.
 reference: Patroni's docs/replication_modes.rst
 tags: [replica, sync]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
 steps:
   - fault: kill
     target: sync-standby
+    silent: false
     hold: 25s
   - heal: all
 expect:

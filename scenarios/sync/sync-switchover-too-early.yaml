@@ -13,6 +13,7 @@ stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
 steps:
   - fault: kill
     target: sync-standby
+    silent: false
   - fault: operation
     target: leader
     operation: switchover

@@ -13,10 +13,10 @@ load: { writesPerSecond: 20, readsPerSecond: 10, writers: 4, readers: 2 }
 steps:
   - { id: cut, fault: partition, target: leader }
   - { sql: SELECT pg_switch_wal(); SELECT txid_current(), target: { step: cut } }
-  - { id: first, fault: kill, target: { step: cut }, hold: until-failover }
+  - { id: first, fault: kill, silent: false, target: { step: cut }, hold: until-failover }
   - heal: cut
   - wait: 5s
-  - { fault: kill, target: leader }
+  - { fault: kill, silent: false, target: leader }
   - heal: first
   - wait: 40s
   - heal: all

@@ -11,7 +11,7 @@ bug: etcd-rebuilt-lower-term
 stack: { fresh: true }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
-  - { fault: kill, target: dcs-leader, hold: 5s }
+  - { fault: kill, silent: false, target: dcs-leader, hold: 5s }
   - heal: all
   - wait: 3s
   - { fault: wipe, target: all-dcs, hold: 10s }

@@ -14,7 +14,7 @@ load: { writesPerSecond: 20, readsPerSecond: 10, writers: 4, readers: 2 }
 steps:
   - lead: patroni1
   - { fault: partition, target: patroni3, from: leader, ports: [5432], hold: 2s }
-  - { fault: kill, target: [patroni1, patroni2] }
+  - { fault: kill, silent: false, target: [patroni1, patroni2] }
   - { exec: patronictl edit-config --force --set synchronous_mode=on, target: patroni3, hold: 30s }
   - heal: all
 expect:

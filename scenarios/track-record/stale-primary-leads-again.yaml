@@ -12,8 +12,8 @@ load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
   - { fault: pause, target: leader, id: stale, hold: until-failover }
   - wait: 3s
-  - { fault: kill, target: any-replica, id: second }
-  - { fault: kill, target: leader, id: third, hold: 25s }
+  - { fault: kill, silent: false, target: any-replica, id: second }
+  - { fault: kill, silent: false, target: leader, id: third, hold: 25s }
   - heal: stale
   - wait: 20s
   - heal: all

@@ -11,6 +11,7 @@ stack: { settings: { synchronousMode: true, synchronousModeStrict: true } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
   - fault: kill
+    silent: false
     target: leader
     hold: until-failover
   - heal: all

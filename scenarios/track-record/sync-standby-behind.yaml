@@ -13,8 +13,8 @@ stack: { settings: { synchronousMode: true } }
 load: { writesPerSecond: 100 }
 steps:
   - { fault: bandwidth, target: async-standby, rate: 8kB/s, id: slow, hold: 20s }
-  - { fault: kill, target: sync-standby, id: other, hold: 8s }
-  - { fault: kill, target: leader, id: death, hold: 45s }
+  - { fault: kill, silent: false, target: sync-standby, id: other, hold: 8s }
+  - { fault: kill, silent: false, target: leader, id: death, hold: 45s }
   - heal: all
 expect:
   leader: any

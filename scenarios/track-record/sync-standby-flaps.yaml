@@ -10,11 +10,11 @@ bug: sync-standby-flaps
 stack: { settings: { synchronousMode: true, synchronousNodeCount: 2 } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2, statementTimeout: 60s }
 steps:
-  - { fault: kill, target: any-replica, id: first, hold: 8s }
+  - { fault: kill, silent: false, target: any-replica, id: first, hold: 8s }
   - heal: first
   # Patroni gives it to PostgreSQL 2 to 3 s after its start, and notes it in /sync a second later.
   - wait: 3s
-  - { fault: kill, target: { step: first }, hold: 35s }
+  - { fault: kill, silent: false, target: { step: first }, hold: 35s }
   - heal: all
 expect:
   leader: any

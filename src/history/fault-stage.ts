@@ -34,6 +34,8 @@ export interface FaultStage extends Base {
   leadsDcs?: true;
   /** The host gave up its virtual IPs, which it would not do in a real failure. */
   withdraws?: true;
+  /** For `effective` of a dead host or a cut: no packet of the node reaches our clients, not even a reset. */
+  isSilent?: true;
   /** The proof of this stage: "exit code 137", "DROP counter 14 packets". */
   proof?: string;
   /** For `effective` of commit-answer-lost. Absent in older runs. */

@@ -21,6 +21,8 @@ export interface RouteRecord {
   hosts?: number;
   connectTimeoutMs?: number;
   backoffMaxMs?: number;
+  /** How long its writers wait for an answer, if they have the timeouts that we recommend. */
+  writeTimeoutMs?: number;
 }
 
 /** A route that stands beside that of the load, with a small load of its own. */

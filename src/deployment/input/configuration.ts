@@ -27,6 +27,8 @@ import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../cluster/components/patroni/values.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';
 import { exposureOf, usesEtcd } from '../../verdict/measure/cluster/software.js';
+import { routerModelOf } from '../../cluster/components/router-models.js';
+import { recommendWriteTimeoutMs } from '../../verdict/model/client-timeout.js';
 import { judgeCommits } from '../../cluster/state/commits.js';
 
 /** What the rules and the promises go by. Of a compose project, only the settings of the table are known. */
@@ -88,13 +90,14 @@ export async function outageBoundMs(input: Input, mode: FailureMode): Promise<nu
 function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, version: string): EffectiveConfig {
   const [name = ''] = stack.routes ?? Object.keys(topology.routes);
   const hosts = membersAt(topology.services).length;
-  return {
+  const route = { name, router: topology.routes[name]?.router ?? name, write: '', read: '', hosts };
+  const config: EffectiveConfig = {
     ...{ kind: 'config', id: 0, t: 0, unc: 0, src: 'audit' },
     patroni: {
       ...patroniInForce(readDynamicConfig({ ...stack.patroni, ...dynamicConfig(settings) }), version),
       ...readStatusInterval(stack),
     },
-    route: { name, router: topology.routes[name]?.router ?? name, write: '', read: '', hosts },
+    route,
     ...dcsInForce(
       settings,
       topology,
@@ -102,6 +105,8 @@ function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, ver
     ),
     ...programsInForce(settings, topology, stack),
   };
+  if (!routerModelOf(config).isDirect) return config;
+  return { ...config, route: { ...route, writeTimeoutMs: recommendWriteTimeoutMs(config.patroni) } };
 }
 
 /** Otherwise the twin has the proxy of its profile, which is not the user's to fix. */

@@ -6,6 +6,7 @@ import { followLog, loggedAt } from '../docker/container-log.js';
 import { found } from '../docker/engine-errors.js';
 import { nameContainer, runCommand } from '../docker/exec.js';
 import { runInHelper } from '../docker/helper-container.js';
+import { switchedOff } from '../docker/switched-off.js';
 import type { LogLine, NodeRef, NodeState, Remote } from './remote.js';
 
 /** What the containers of one run share. */
@@ -21,20 +22,23 @@ export interface DockerAccess {
 
 /** A container. A command that needs `tools` runs in a helper container that joins its namespace. */
 export function dockerRemote({ docker, clock, tools: helper, network }: DockerAccess, containerId: string): Remote {
+  const state = async (): Promise<NodeState> => {
+    const inspected = await found(docker.getContainer(containerId).inspect());
+    if (!inspected) return { is: 'down', isGone: true };
+    const { Running, Paused, StartedAt } = inspected.State;
+    if (!Running || switchedOff.get(containerId) === StartedAt) return { is: 'down' };
+    const ip = addressIn(inspected, network);
+    return { is: Paused ? 'frozen' : 'up', bootId: StartedAt, ...(ip === '' ? {} : { ip }) };
+  };
   return {
     name: nameContainer(containerId),
-    exec: (argv, { tools, ...options } = {}) =>
-      tools
+    exec: async (argv, { tools, ...options } = {}) => {
+      if (switchedOff.has(containerId) && (await state()).is === 'down') throw new Error('it is not running');
+      return tools
         ? runInHelper(docker, { ...helper, containerId, [tools]: true }, argv, options)
-        : runCommand(docker, containerId, argv, options),
-    state: async (): Promise<NodeState> => {
-      const inspected = await found(docker.getContainer(containerId).inspect());
-      if (!inspected) return { is: 'down', isGone: true };
-      const { Running, Paused, StartedAt } = inspected.State;
-      if (!Running) return { is: 'down' };
-      const ip = addressIn(inspected, network);
-      return { is: Paused ? 'frozen' : 'up', bootId: StartedAt, ...(ip === '' ? {} : { ip }) };
+        : runCommand(docker, containerId, argv, options);
     },
+    state,
     logs: (sinceWallMs, signal) => logOf({ docker, clock }, containerId, sinceWallMs, signal),
     clock,
   };

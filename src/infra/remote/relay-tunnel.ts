@@ -47,9 +47,12 @@ export class RelayTunnel {
 
   constructor(private readonly place: RelayPlace) {}
 
-  /** The port on 127.0.0.1 that leads to that address. It lasts until `close`. */
-  tunnel(address: string, port: number): Promise<number> {
-    const to = `${address} ${port}`;
+  /**
+   * The port on 127.0.0.1 that leads to that address. It lasts until `close`. With `source`, the connections come from
+   * the reserved ports of that address, for which the relay has to run as root.
+   */
+  tunnel(address: string, port: number, source = ''): Promise<number> {
+    const to = `${address} ${port} ${source}`.trim();
     const listen = async (): Promise<number> => {
       const server = this.serve(to);
       await once(server.listen(0, '127.0.0.1'), 'listening');

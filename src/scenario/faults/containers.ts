@@ -7,10 +7,16 @@ import type { Duration } from '../../core/duration.js';
 import { containerOf } from '../../infra/remote/docker.js';
 import type { FaultContext, Injection } from './fault.js';
 import { whileNotUp } from './lapse.js';
+import { switchOff } from './switch-off.js';
 import { ARCHIVE_MOUNT } from '../../cluster/topology/add-ons/archive.js';
 
 /** Exit code of a process that was ended by SIGKILL. */
 export const SIGKILLED = 137;
+
+/** A dead host. On a user's own containers it is not silent: they would seem to run, to their owner too. */
+export function killHost(node: StackNode, context: FaultContext): Injection {
+  return context.cluster.isUserProject ? killContainer(node, context) : switchOff(node, context);
+}
 
 /** SIGKILL of all processes of the container at once. The heal starts it again. */
 export function killContainer(node: StackNode, context: FaultContext): Injection {

@@ -10,7 +10,8 @@ import type { AnyUndoKind, StoredUndo } from './undo/define-undo.js';
 export type Effect =
   | { kind: 'signal'; process: ProcessName; signal: 'kill' | 'terminate' | 'stop' | 'keep-down' }
   | { kind: 'stop' | 'restart'; grace: Duration }
-  | { kind: 'power-off' | 'freeze'; wholeHost?: boolean | undefined }
+  | { kind: 'power-off'; wholeHost?: boolean | undefined; silent?: boolean | undefined }
+  | { kind: 'freeze'; wholeHost?: boolean | undefined }
   | ({ kind: 'cut'; target: string; from: string; wholeHost?: boolean | undefined } & FilterParameters);
 
 export type EffectOf<Kind extends Effect['kind']> = Effect & { kind: Kind };

@@ -19,6 +19,8 @@ export interface RunContext extends Remotes {
   signal: AbortSignal;
   /** The run tests its caller's application, so a fault that hits a client has to hit that one. */
   hasApplication?: boolean;
+  /** The ports of a node at which clients on this machine arrive, and no observer. A cut closes them too. */
+  listClientPorts?: ((node: StackNode) => number[]) | undefined;
   /** Opens a session on a Patroni node. */
   connect?: ((node: string, database?: string) => SuperuserSession) | undefined;
 }
@@ -53,6 +55,8 @@ export interface Proof {
   startsHold?: true;
   /** The host has given up its virtual IPs. */
   withdraws?: true;
+  /** No packet of the node reaches our clients, not even a reset. */
+  isSilent?: true;
   lostAnswers?: LostAnswer[];
 }
 

@@ -34,7 +34,8 @@ const freezeWalreceiver = { fault: 'process', target: 'patroni1', process: 'walr
 const seen = () => run.seen();
 const last = (fault: string) => run.last(fault);
 const inserted = (id: string) =>
-  engine.storyOf(id).filter((line) => line.includes('iptables-restore --noflush <<')).length;
+  engine.storyOf(id).filter((line) => line.includes('iptables-restore --noflush <<') && !line.includes('0.0.0.0/0'))
+    .length;
 
 describe('several faults on one node', () => {
   it('injects again what died with the container, before the heal of its death is over', async () => {

@@ -157,13 +157,13 @@ export class Injector {
       this.excuse([active.injection.node]);
     }
     const [starts, others] = partitioned(chosen, ({ injection }) => this.startsNode(injection));
-    // Started one by one in the order of their addresses: the engine gives out the lowest free one, so each keeps its
-    // own.
+    // A user's containers start one by one in the order of their addresses: the engine gives out the lowest free one, so
+    // each keeps its own. Those of a test cluster have fixed addresses.
     let previous: Promise<unknown> = Promise.resolve();
     const startOf = new Map<string, Promise<unknown>>();
     const started = starts.sort(byAddress).map((active) => {
       const own = previous.catch(() => undefined).then(() => this.end(active));
-      previous = own;
+      if (this.context.cluster.isUserProject) previous = own;
       startOf.set(active.injection.node.ref.id, own);
       return own.then(() => this.injectAgain(active.injection.node));
     });
@@ -261,6 +261,7 @@ export class Injector {
       signal,
       connect,
       hasApplication,
+      listClientPorts: this.context.listClientPorts,
       dcs: () => dcsOf(cluster),
       newTag: () => this.newTag(),
     };
@@ -312,6 +313,7 @@ export class Injector {
           ...(outcome === undefined ? {} : { outcome }),
           ...(refusedMs !== undefined && { refusedMs }),
           ...(seen.withdraws && { withdraws: true }),
+          ...(seen.isSilent && { isSilent: true }),
           ...(seen.lostAnswers && { lostAnswers: seen.lostAnswers }),
           ...(isPassedOver ? { isPassedOver } : {}),
           ...(isStillDown ? { isStillDown } : {}),

@@ -20,7 +20,7 @@ describe('the life cycle of a fault', () => {
   it('is journalled on disk before anything is done, and closed when it is proven gone', async () => {
     let journalAtKill: string[] = [];
     run.engine.before = (what) => {
-      if (what === 'kill patroni1') journalAtKill = openUndos();
+      if (what === 'exec in patroni1') journalAtKill = openUndos();
       return undefined;
     };
     await run.injector.inject(kill());
@@ -33,7 +33,7 @@ describe('the life cycle of a fault', () => {
     expect(run.stages.map(({ proof }) => proof)).toEqual([
       undefined,
       undefined,
-      'exit code 137',
+      'its processes are killed, and it sends no packet',
       undefined,
       'started again',
     ]);
@@ -78,8 +78,8 @@ describe('the life cycle of a fault', () => {
   it('waits for all nodes of a target before it tells that one failed', async () => {
     let isOver = false;
     run.engine.before = (what) => {
-      if (what === 'kill etcd2') return Promise.reject(new Error('refused'));
-      if (what !== 'kill etcd1') return undefined;
+      if (what === 'switch off etcd2') return Promise.reject(new Error('refused'));
+      if (what !== 'switch off etcd1') return undefined;
       return new Promise((resolve) => setTimeout(resolve, 20)).then(() => (isOver = true));
     };
     const three = fakeRun(['etcd1', 'etcd2', 'etcd3']);
@@ -156,7 +156,7 @@ describe('the order of heals', () => {
     await run.injector.inject(kill('patroni2'));
     run.engine.before = (what) => Promise.reject(new Error(`${what} refused`));
     await expect(run.injector.heal('all')).rejects.toThrow(
-      'could not heal: unpause patroni1 refused; start patroni2 refused',
+      'could not heal: unpause patroni1 refused; kill patroni2 refused',
     );
   });
 });

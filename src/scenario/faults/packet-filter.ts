@@ -3,6 +3,7 @@ import { addressFromEnd } from '../../core/ipv4.js';
 import { movingAddresses } from '../../cluster/components/vip/holders.js';
 import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import { runScript } from '../../infra/remote/remotes.js';
+import { RESERVED_PORTS } from '../../infra/remote/kube/relay.js';
 import type { FaultContext, Injection, Proof } from './fault.js';
 import { EVERYONE } from './target-schema.js';
 import { whileRulesStand } from './lapse.js';
@@ -18,6 +19,8 @@ export interface FilterParameters {
   spared?: readonly string[];
   /** Addresses of the node itself that are silent for everyone, the harness too. */
   silenced?: readonly string[];
+  /** Ports of the node that are cut off from the clients on this machine too. */
+  clientPorts?: readonly number[];
   /** Percentage of packets to drop; all if absent. */
   percent?: number;
   /** Limit in each direction. Packets beyond it are dropped. */
@@ -37,8 +40,8 @@ const LOSS_DATAGRAMS = 3000;
 
 /**
  * Stops packets between a node and its peers by rules in the node's network namespace, inserted by a helper container.
- * The bridge's gateway stays reachable. Published ports arrive from there, so the harness still sees the node. Loopback
- * traffic is spared, since a node also talks to itself by its own address.
+ * The bridge's gateway stays reachable. Published ports arrive from there, so the harness still sees the node. Only
+ * `clientPorts` are closed to it. Loopback traffic is spared, since a node also talks to itself by its own address.
  * All rules are inserted in one transaction. Each carries a tag, by which exactly these rules are deleted again.
  */
 export function filterPackets(
@@ -90,7 +93,9 @@ export function filterPackets(
       const output = await runScript(context, node, 'network', script);
       const silentS = printedNumber(output, 'silent');
       if (silentS > 0) throw new Error(`${NOTHING_TO_HIT} packet that the rules have stopped in ${silentS} s`);
-      return { ...(await momentBetweenStamps(output, node, context)), text: describeProof(output) };
+      const isSilent = parameters.action === 'drop' && (parameters.clientPorts ?? []).length > 0;
+      const moment = await momentBetweenStamps(output, node, context);
+      return { ...moment, text: describeProof(output), ...(isSilent && { isSilent }) };
     },
     again: () => replace('its start'),
     followPeers: async () => {
@@ -173,7 +178,7 @@ export function rulesFor(
     ...(parameters.direction === 'out' ? [] : [{ chain: 'INPUT', match: '-s', device: '! -i lo' }]),
     ...(parameters.direction === 'in' ? [] : [{ chain: 'OUTPUT', match: '-d', device: '! -o lo' }]),
   ];
-  const { ports = [], spared = [], silenced = [], percent, kilobytesPerSecond } = parameters;
+  const { ports = [], spared = [], silenced = [], clientPorts = [], percent, kilobytesPerSecond } = parameters;
   const comment = `-m comment --comment ${tag}`;
   const tcp = ports.length > 0 ? `-p tcp -m multiport --ports ${ports.join(',')} ` : '';
   const share = percent === undefined ? '' : `-m statistic --mode random --probability ${percent / 100} `;
@@ -195,6 +200,12 @@ export function rulesFor(
     ...[...spared, ...(gateway === null ? [] : [gateway])].map(
       (one) => `-I ${chain} 1 ${match} ${one} ${comment} -j ACCEPT`,
     ),
+    ...clientPorts.map((port) => {
+      const [own, other] = chain === 'INPUT' ? ['--dport', '--sport'] : ['--sport', '--dport'];
+      const verdict = parameters.action === 'drop' ? 'DROP' : 'REJECT --reject-with tcp-reset';
+      const ofClients = `-p tcp ${own} ${port} ! ${other} ${RESERVED_PORTS.join(':')}`;
+      return `-I ${chain} 1 ${match} ${gateway} ${ofClients} ${comment} -j ${verdict}`;
+    }),
     ...silenced.map((own) => `-I ${chain} 1 ${match === '-s' ? '-d' : '-s'} ${own} ${device} ${comment} -j DROP`),
   ]);
 }

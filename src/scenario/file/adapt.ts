@@ -3,7 +3,7 @@ import { mergeSettings, type TableSettings } from '../../cluster/components/sett
 import { loadProfile } from '../../cluster/topology/profile.js';
 import { chosenSettings } from '../../cluster/topology/replication.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
-import { SUPERVISOR_MS } from '../../cluster/topology/twin/unit.js';
+import { PATRONI_START_MS, SUPERVISOR_MS } from '../../cluster/topology/twin/unit.js';
 import { Duration } from '../../core/duration.js';
 import { formatDuration } from '../../core/units.js';
 import { traitsOf } from '../faults/registry.js';
@@ -12,8 +12,8 @@ import { stepTraits } from '../steps/registry.js';
 import {
   createCase,
   findFailureMode,
+  findKilledPatroni,
   findKilledProxy,
-  leavesPatroniDown,
   listDepartures,
   losesDcs,
   type Case,
@@ -119,11 +119,18 @@ function byStartTimeout(found: Case): void {
   if (findFailureMode(step, found.own) === 'crash-in-place') holdUntilReaction(found, step, 'No failover is due');
 }
 
+/** A killed Patroni stays down for as long as the user's unit leaves it down. */
 function byPatroniRestart(found: Case): void {
-  const [step] = found.faults;
-  if (!step || !leavesPatroniDown(found)) return;
+  const [[step], restart] = [found.faults, findKilledPatroni(found)];
+  if (!step || !restart) return;
+  if (restart.returns) {
+    const why = `Your unit restarts Patroni after ${formatDuration(restart.downMs)}`;
+    if (restart.downMs > SUPERVISOR_MS)
+      noteAdaptation(found.scenario, why, holdFor(found.scenario, step, restart.downMs + PATRONI_START_MS));
+    return;
+  }
   // An earlier heal would hide the failover, and a second primary.
-  if (step.target === 'leader') holdUntilReaction(found, step, 'Nothing restarts Patroni');
+  if (step.target === 'leader') holdUntilReaction(found, step, 'Nothing restarts Patroni in time');
   found.scenario.act =
     'Start Patroni again, since nothing else does. Then give its unit or container a restart policy.';
 }

@@ -2,7 +2,13 @@ import { findDcs, isDcs, type StackDcs } from '../../cluster/components/dcs-mode
 import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import type { TableSettings } from '../../cluster/components/settings.js';
 import type { Topology } from '../../cluster/topology/topology.js';
-import { downtimeMs, findProxyDowntimeMs, sparesPostgres } from '../../cluster/topology/twin/unit.js';
+import {
+  findPatroniDowntimeMs,
+  findProxyDowntimeMs,
+  LONGEST_RESTART_MS,
+  racesKey,
+  sparesPostgres,
+} from '../../cluster/topology/twin/unit.js';
 import type { FailureMode } from '../faults/failure-mode.js';
 import { peersOf, traitsOf } from '../faults/registry.js';
 import { findPart } from '../faults/selectors.js';
@@ -107,10 +113,21 @@ function bySharedHosts({ scenario, faults, services }: Case): Departure[] {
   return [{ kind: 'pause', why: "A replica's host takes its proxy with it" }];
 }
 
-/** Whether the only fault kills Patroni, and the user's unit leaves it down. */
-export function leavesPatroniDown({ scenario, faults }: Case): boolean {
-  const units = Object.values(scenario.stack.layout?.nodes ?? {}).flatMap(({ unit }) => unit ?? []);
-  return killsOnlyPatroni(faults) && units.some((unit) => !Number.isFinite(downtimeMs(unit)));
+/** How long the user's unit leaves a killed program down. */
+interface Restart {
+  /** Infinity: until a person starts it. */
+  downMs: number;
+  /** Whether the run lasts until the unit starts it again. */
+  returns: boolean;
+}
+
+function awaitRestart(downMs: number, { userOptions }: Scenario): Restart {
+  return { downMs, returns: downMs <= Math.max(LONGEST_RESTART_MS, userOptions?.rtoMs ?? 0) };
+}
+
+/** Returns what becomes of the Patroni that the only fault kills. */
+export function findKilledPatroni({ scenario, faults }: Case): Restart | undefined {
+  return killsOnlyPatroni(faults) ? awaitRestart(findPatroniDowntimeMs(scenario.stack.layout), scenario) : undefined;
 }
 
 function killsOnlyPatroni([step, other]: readonly FaultStep[]): boolean {
@@ -119,23 +136,19 @@ function killsOnlyPatroni([step, other]: readonly FaultStep[]): boolean {
 
 /** The built-in scenarios expect a supervisor that restarts Patroni at once, and leaves PostgreSQL running. */
 function byPatroniRestart(found: Case): Departure[] {
-  const { scenario, faults } = found;
-  if (!killsOnlyPatroni(faults) || faults[0]?.target !== 'leader') return [];
-  if (leavesPatroniDown(found)) return [{ kind: 'leader', why: 'Nothing restarts Patroni' }];
+  const { scenario, faults, own } = found;
+  const { downMs } = findKilledPatroni(found) ?? {};
+  if (downMs === undefined || faults[0]?.target !== 'leader') return [];
+  if (!Number.isFinite(downMs)) return [{ kind: 'leader', why: 'Nothing restarts Patroni' }];
+  if (racesKey(downMs, { ttlMs: 1000 * own.ttl, loopWaitMs: 1000 * own.loopWait }))
+    return [{ kind: 'leader', why: 'The leader key can expire before Patroni is restarted' }];
   const units = Object.values(scenario.stack.layout?.nodes ?? {}).flatMap(({ unit }) => unit ?? []);
   return units.every(sparesPostgres) ? [] : [{ kind: 'leader', why: 'PostgreSQL ends with Patroni' }];
 }
 
-/** A run waits this long for a proxy's supervisor. A later restart is as good as none. */
-const LONGEST_RESTART_MS = 120_000;
-
-interface KilledProxy {
+interface KilledProxy extends Restart {
   step: FaultStep;
   count: number;
-  /** How long the user's unit leaves it down; Infinity: until a person starts it. */
-  downMs: number;
-  /** Whether the run lasts until the unit starts it again. */
-  returns: boolean;
 }
 
 /** Returns the proxy that the only fault kills, if the user's files say what then becomes of it. */
@@ -147,9 +160,7 @@ export function findKilledProxy({ scenario, faults: [step, other], services }: C
   const name = PROXY_NAMES.find((one) => one === killed);
   const proxy = name && scenario.stack.layout?.proxies?.[name];
   if (!proxy) return undefined;
-  const downMs = findProxyDowntimeMs(proxy);
-  const returns = downMs <= Math.max(LONGEST_RESTART_MS, scenario.userOptions?.rtoMs ?? 0);
-  return { step, count: proxy.count, downMs, returns };
+  return { step, count: proxy.count, ...awaitRestart(findProxyDowntimeMs(proxy), scenario) };
 }
 
 /** The heal of a killed proxy stands for whatever starts it again: a supervisor, or a person. */

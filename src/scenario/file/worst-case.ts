@@ -60,15 +60,18 @@ function measureWaitMs(step: Step): number {
 
 /**
  * A moment in an HA loop of Patroni. After a cycle, the node's key has its whole ttl left, and Patroni looks again
- * only a whole loop_wait later. Before a cycle, the leader needs its DCS at once.
+ * only a whole loop_wait later. Before a cycle, the leader needs its DCS at once, and its key is at its oldest.
  */
 export type Moment = 'after-leader-cycle' | 'after-own-cycle' | 'before-leader-cycle';
 
-/** Returns the moment at which the fault keeps writes down for longest; undefined where that makes no difference. */
-export function findWorstMoment(
-  step: FaultStep,
-  settings: FailureSettings & { synchronousMode: boolean },
-): Moment | undefined {
+interface MomentSettings extends FailureSettings {
+  synchronousMode: boolean;
+  /** The moment of its kill decides whether a restarted Patroni still finds its leader key. */
+  isRestartClose?: boolean | undefined;
+}
+
+/** Returns the moment at which the fault does most harm, or keeps writes down for longest; undefined where that makes no difference. */
+export function findWorstMoment(step: FaultStep, settings: MomentSettings): Moment | undefined {
   const traits = traitsOf(step);
   const part = findPart(step.target);
   if (step.repeat !== undefined) return undefined;
@@ -84,6 +87,7 @@ export function findWorstMoment(
   const mode = traits.failureMode(settings);
   if (mode === 'graceful') return undefined;
   if (mode === 'isolated' && !isLasting(step)) return 'before-leader-cycle';
+  if (traits.killsOnce === 'patroni' && settings.isRestartClose) return 'before-leader-cycle';
   const losesKey = mode !== null || traits.killsPatroni === true || step.hold === 'until-failover';
   return losesKey ? 'after-leader-cycle' : undefined;
 }

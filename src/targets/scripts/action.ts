@@ -25,6 +25,8 @@ export interface HostAction {
   hitsPostgres?: true;
   /** Other units that systemd may stop with theirs. `undo` starts them again. */
   alsoStops?: readonly string[];
+  /** No packet of the cluster's programs leaves the host. */
+  isSilent?: true;
   /** It stops the programs that move the host's virtual IPs. */
   withdraws?: true;
   /** How long `inject` may wait for a program to end. */

@@ -74,6 +74,7 @@ export function injectionOf(
     const proof: Proof = {
       ...own,
       text: [text, ...notes].join('; '),
+      ...(action.isSilent && { isSilent: true }),
       ...(action.withdraws && { startsHold: true, withdraws: true }),
     };
     last = { proof, bootId: before, output };

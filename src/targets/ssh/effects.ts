@@ -76,7 +76,7 @@ function scriptsOf(node: StackNode, effect: Effect, scene: Scene, drill: DrillHo
   const host = hostOfNode(node, drill);
   if (effect.kind === 'signal' && effect.process in PROXY_MODELS) refuseSshAtVirtualIp(host);
   if (hitsProgramAlone(node, effect)) return onProgram(node, effect, host.programs);
-  if (effect.kind === 'power-off') return killHost(host, drill, scene.tag);
+  if (effect.kind === 'power-off') return { ...killHost(host, drill, scene.tag), isSilent: true };
   if (effect.kind === 'restart') return reboot(host);
   if (effect.kind !== 'cut') throw notOnHosts('a frozen host could not thaw itself');
   const isPartial = effect.from !== EVERYONE;

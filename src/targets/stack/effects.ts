@@ -4,7 +4,7 @@ import { signalInContainer } from './signals.js';
 import { withNodesBeside, nodesBeside, nodesHit } from '../../scenario/faults/whole-host.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { FaultContext, Injection } from '../../scenario/faults/fault.js';
-import { killContainer, restartContainer } from '../../scenario/faults/containers.js';
+import { killContainer, killHost, restartContainer } from '../../scenario/faults/containers.js';
 import { pauseContainer } from './freeze.js';
 import { stopContainer } from './stop.js';
 import { withdrawingAddresses } from './withdraw-address.js';
@@ -31,7 +31,7 @@ function onContainer(
 ): Injection {
   switch (effect.kind) {
     case 'power-off':
-      return killContainer(node, context);
+      return effect.silent === false ? killContainer(node, context) : killHost(node, context);
     case 'freeze':
       return pauseContainer(node, context);
     case 'stop':
@@ -56,8 +56,14 @@ function cutContainer(node: StackNode, cut: EffectOf<'cut'>, scene: Scene, conte
   const spared = nodesHit([node], cut, context.cluster)
     .filter((other) => other !== node && !beside.includes(other))
     .map(({ ip }) => ip);
-  const filter = (silenced?: string[]): Injection =>
-    filterPackets(node, peers, { direction, action, ports, spared, ...(silenced && { silenced }) }, context);
   const isAlone = peers === EVERYONE && direction === 'both' && ports.length === 0;
+  const clientPorts = isAlone ? (context.listClientPorts?.(node) ?? []) : [];
+  const filter = (silenced?: string[]): Injection =>
+    filterPackets(
+      node,
+      peers,
+      { direction, action, ports, spared, clientPorts, ...(silenced && { silenced }) },
+      context,
+    );
   return isAlone ? withdrawingAddresses(filter, node, context) : filter();
 }

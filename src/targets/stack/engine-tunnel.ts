@@ -50,7 +50,12 @@ export async function closeTunnel(runId: string): Promise<void> {
   await tunnel?.close();
 }
 
-async function createTunnel(engine: Engine, stack: Pick<Cluster, 'nodes' | 'runId'>): Promise<RelayTunnel> {
+/** Returns a tunnel into the network of the engine's machine. Its relay runs as `user`. */
+export async function createTunnel(
+  engine: Engine,
+  stack: Pick<Cluster, 'nodes' | 'runId'>,
+  user = 'nobody',
+): Promise<RelayTunnel> {
   const id = await provideContainer(engine, stack);
   const env = { ...process.env, ...engine.environment };
   return new RelayTunnel({
@@ -58,7 +63,9 @@ async function createTunnel(engine: Engine, stack: Pick<Cluster, 'nodes' | 'runI
     state: async () => ({ is: (await engine.docker.getContainer(id).inspect()).State.Running ? 'up' : 'down' }),
     spawn: (command) => {
       // Detached, since faults are healed after Ctrl-C.
-      const child = tied(spawn('docker', ['exec', '--interactive', id, ...command], { detached: true, env }));
+      const child = tied(
+        spawn('docker', ['exec', '--interactive', '--user', user, id, ...command], { detached: true, env }),
+      );
       child.stdin.on('error', () => undefined);
       return child;
     },

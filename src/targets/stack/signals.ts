@@ -8,7 +8,11 @@ import { keepPatroniDown, keepProxyDown } from './keep-down.js';
 import { setAside } from '../../scenario/faults/inject/missing-program.js';
 import { patroniStatus } from '../../cluster/components/patroni/client.js';
 import { PROCESS_MODELS, type ProcessName } from '../../cluster/components/process-models.js';
-import { waitFor } from '../../core/wait.js';
+import { waitFor, type Seen } from '../../core/wait.js';
+import { timeout } from '../../core/timeouts.js';
+import { unitSchema, type Unit } from '../../cluster/topology/layout.js';
+import { downtimeMs, LONGEST_RESTART_MS } from '../../cluster/topology/twin/unit.js';
+import { execute } from '../../infra/remote/remote.js';
 import { runScript } from '../../infra/remote/remotes.js';
 
 /** A supervisor restarts a program within this time. What takes longer is left to the wait for the recovery. */
@@ -31,18 +35,34 @@ export function signalInContainer(node: StackNode, step: Signalled, context: Fau
 function injectionOf(node: StackNode, { process, signal }: Signalled, context: FaultContext): Injection {
   const { twin, supervisor } = context.cluster.topology;
   const isEnded = process === 'patroni' && (signal === 'kill' || signal === 'terminate');
-  if (isEnded && supervisor && valueAt(twin?.layout, ['nodes', node.name, 'unit'])) {
+  const unit = unitSchema.safeParse(valueAt(twin?.layout, ['nodes', node.name, 'unit'])).data;
+  if (isEnded && supervisor && unit) {
     // The user's unit may leave it down.
     const undo = { undo: 'execute', ref: node.ref, node: node.name } as const;
     const injection = signalProcess(node, process, signal, context);
+    const downMs = downtimeMs(unit);
     return {
       ...injection,
       undo: { ...undo, command: supervisor.start, proof: 'the supervisor is set to restart Patroni' },
+      ...(signal === 'kill' && downMs <= LONGEST_RESTART_MS && { beforeHeal: () => awaitRestart(node, unit, context) }),
     };
   }
   if (signal !== 'keep-down') return signalProcess(node, process, signal, context);
   if (process === 'postmaster') return keepPostgresDown(node, context);
   return process === 'patroni' ? keepPatroniDown(node, context) : keepProxyDown(node, process, context);
+}
+
+/** Waits until the unit has started a killed Patroni again, which the heal would otherwise do sooner. */
+async function awaitRestart(node: StackNode, unit: Unit, { cluster, remoteOf, signal }: FaultContext): Promise<void> {
+  const remote = remoteOf(node.ref);
+  const look = async (): Promise<Seen<null>> => {
+    const isUp = (await remote.state()).is === 'up';
+    const pid = isUp ? (await execute(remote, cluster.topology.supervisor?.pid ?? [])).trim() : '';
+    return pid === '-1' ? { done: false, saw: 'it is down' } : { done: true, value: null };
+  };
+  // systemd first ends what is left of the unit.
+  const timeoutMs = downtimeMs(unit) + Math.min(unit.stopTimeoutMs ?? Infinity, timeout('gracefulStop')) + RESTART_MS;
+  await waitFor(look, { what: `the restart of Patroni on ${node.name}`, timeoutMs, intervalMs: 1000, signal });
 }
 
 /** SIGKILL of PostgreSQL, which then cannot be started. Patroni goes on. */

@@ -4,6 +4,7 @@ import { programsSchema } from '../../cluster/topology/programs/program.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import { execute } from '../../infra/remote/remote.js';
 import type { FaultContext, Injection, Proof } from '../../scenario/faults/fault.js';
+import { listOtherAddresses, removeOtherAddresses } from '../../scenario/faults/switch-off.js';
 
 const STOP_MS = 10_000;
 
@@ -24,8 +25,7 @@ export function withdrawingAddresses(
   const { undo, again } = cut;
   if (undo.undo !== 'delete-rules') throw new Error(`a cut with the undo ${undo.undo}`);
   const each = (option: string): string => services.map((service) => `s6-svc ${option} ${service}`).join(' && ');
-  const held = `ip -4 -o address show scope global | grep -vF ' ${node.ip}/'`;
-  const remove = `${held} | while read -r x device x address x; do ip address del "$address" dev "$device"; done`;
+  const [held, remove] = [listOtherAddresses(node.ip), removeOtherAddresses(node.ip)];
   // A container that has just started may have no supervisor yet.
   const script = `for try in $(seq 50); do ${each('-d')} && break; sleep 0.1; done
 ${remove}; s6-svwait -d -t ${STOP_MS} ${services.join(' ')} || exit; ${remove}; ! ${held}`;

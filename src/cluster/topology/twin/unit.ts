@@ -1,4 +1,4 @@
-import type { NodeLayout, ProxyLayout, Unit } from '../layout.js';
+import type { Layout, NodeLayout, ProxyLayout, Unit } from '../layout.js';
 
 /** The values of `Restart` with which systemd starts a service again after SIGKILL (systemd.service, table 1). */
 const AFTER_KILL: readonly Unit['restart'][] = ['always', 'on-failure', 'on-abnormal', 'on-abort'];
@@ -9,6 +9,22 @@ export const ENGINE_RESTART_MS = 100;
 
 /** The supervisor of a test cluster starts a killed proxy again within this time. */
 export const SUPERVISOR_MS = 1000;
+
+/** From its start until Patroni renews the leader key, with room for a busy host. */
+export const PATRONI_START_MS = 5000;
+
+/** A run waits this long for a supervisor, or for as long as the RTO. A later restart is as good as none. */
+export const LONGEST_RESTART_MS = 120_000;
+
+/** Whether the leader key can expire before a Patroni that is down for this long has renewed it. */
+export function racesKey(downMs: number, { ttlMs, loopWaitMs }: { ttlMs: number; loopWaitMs: number }): boolean {
+  return downMs + PATRONI_START_MS > ttlMs - loopWaitMs && downMs > SUPERVISOR_MS;
+}
+
+/** The longest that the unit of any node leaves a killed Patroni down; 0 without units. */
+export function findPatroniDowntimeMs(layout: Pick<Layout, 'nodes'> | undefined): number {
+  return Math.max(0, ...Object.values(layout?.nodes ?? {}).flatMap(({ unit }) => (unit ? downtimeMs(unit) : [])));
+}
 
 export function restartsAfterKill(restart: Unit['restart']): boolean {
   return AFTER_KILL.includes(restart);

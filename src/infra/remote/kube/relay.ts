@@ -10,9 +10,13 @@ export function pythonCommand(program: string, ...words: readonly string[]): str
 /** Stands for the pod's own address, which changes with the pod. */
 export const OWN_ADDRESS = 'self';
 
+/** The first and the last of the source ports that the kernel gives to no client by itself. */
+export const RESERVED_PORTS = [512, 1023] as const;
+
 /**
  * Carries TCP connections over its input and output. A frame is the number of a connection, a length and the bytes.
- * The first of a connection is its address, and an empty one ends it. Number 0 is a ping: it is answered, and touches
+ * The first of a connection is its address, and an empty one ends it. If an address of this side follows, the
+ * connection comes from a reserved port of that. Number 0 is a ping: it is answered, and touches
  * the files in the arguments. The relay ends with its input, or after 30 s without any.
  */
 export const RELAY = `
@@ -26,13 +30,19 @@ def close(number):
     if number in open_:
         watch.unregister(open_[number][0])
         open_.pop(number)[0].close()
-def connect(number, host, port):
+def connect(number, host, port, source=None):
     family, _, _, _, address = socket.getaddrinfo(socket.gethostname() if host == '${OWN_ADDRESS}' else host, port)[0]
     peer = socket.socket(family)
     peer.setblocking(False)
     peer.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     open_[number] = [peer, b'']
     watch.register(peer, 1, number)
+    if source:
+        peer.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        first, count = ${RESERVED_PORTS[0]}, ${RESERVED_PORTS[1] - RESERVED_PORTS[0] + 1}
+        for step in range(count):
+            try: peer.bind((source, first + (number + step) % count)); break
+            except OSError: pass
     peer.connect(address)
 def write(number, data):
     peer = open_[number]

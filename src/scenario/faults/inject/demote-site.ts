@@ -3,6 +3,7 @@ import { patroniStatus } from '../../../cluster/components/patroni/client.js';
 import { timeout } from '../../../core/timeouts.js';
 import { waitFor, type Seen } from '../../../core/wait.js';
 import { runHelper } from '../../../infra/docker/helper-container.js';
+import { switchOn } from '../../../infra/docker/switched-off.js';
 import type { FaultContext, Proof, Prepare } from '../fault.js';
 import { dcsAmong, headOf, openDcs, setRole, siteOperation } from '../site-role.js';
 import { containerOf, requireDocker } from '../../../infra/remote/docker.js';
@@ -34,7 +35,7 @@ async function demoteStopped(nodes: readonly StackNode[], rebuild: boolean, cont
   const { remoteOf, cluster } = context;
   // In the order of their addresses, which they would otherwise swap.
   for (const node of dcsAmong(nodes).sort((a, b) => a.ip.localeCompare(b.ip, 'en', { numeric: true })))
-    if ((await remoteOf(node.ref).state()).is === 'down') await containerOf(context, node).container.start();
+    if ((await remoteOf(node.ref).state()).is === 'down') await switchOn(containerOf(context, node).container);
   const proof = await setRole(nodes, 'standby', context);
   if (!rebuild) return proof;
   for (const node of patroniNodes({ nodes })) {

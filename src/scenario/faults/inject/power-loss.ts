@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import type { StackNode } from '../../../cluster/components/cluster.js';
-import { killContainer } from '../containers.js';
+import { killContainer, killHost } from '../containers.js';
 import type { FaultContext, Injection, Prepare } from '../fault.js';
 import { onDisk, pidOf, placeOf, type DiskPlace } from '../own-disk.js';
 import { withTrialDisk } from '../trial-disk.js';
@@ -13,12 +13,16 @@ export const preparePowerLoss: Prepare<'power-loss'> = (nodes, step, context) =>
 export const tryPowerLoss: RunTrial = (engine) => withTrialDisk(engine, cutPower);
 
 function losePower(node: StackNode, context: FaultContext): Injection {
-  const killing = killContainer(node, context);
+  const killing = killHost(node, context);
   return {
     ...killing,
     inject: async () => {
-      const proof = await dropUnsynced(...placeOf(node, context), () => killing.inject());
-      return { ...proof, text: `${proof.text}, and a test write that was not synced is gone` };
+      const { isSilent, ...proof } = await killing.inject();
+      // The disk is unmounted only when the container ends. Its published ports close then.
+      await dropUnsynced(...placeOf(node, context), () => killContainer(node, context).inject());
+      const staysSilent = isSilent && (context.listClientPorts?.(node) ?? []).length === 0;
+      const text = `${proof.text}; a test write that was not synced is gone`;
+      return { ...proof, text, ...(staysSilent && { isSilent }) };
     },
   };
 }

@@ -1,6 +1,6 @@
 import { withHelper } from '../../../infra/docker/helper-container.js';
 import type { StackNode } from '../../../cluster/components/cluster.js';
-import { killContainer, volumesOf } from '../containers.js';
+import { killHost, volumesOf } from '../containers.js';
 import type { FaultContext, Injection, Prepare } from '../fault.js';
 import { containerOf, requireDocker } from '../../../infra/remote/docker.js';
 
@@ -11,13 +11,13 @@ export const prepareWipe: Prepare<'wipe'> = (nodes, { token }, context) => {
 };
 
 /**
- * SIGKILL of the container and deletion of its volumes' contents: a replaced host. The heal starts it.
+ * The death of the host and deletion of its volumes' contents: a replaced host. The heal starts it.
  * `token`: suffix of the new cluster's token; null keeps the old token. compose/etcd/start reads
  * it from the volume, since the environment of a container cannot be changed.
  */
 function wipeNode(node: StackNode, token: string | null, context: FaultContext): Injection {
   const { cluster } = context;
-  const kill = killContainer(node, context);
+  const kill = killHost(node, context);
   return {
     ...kill,
     inject: async () => {

@@ -5,9 +5,15 @@ import { wholeHost } from '../target-schema.js';
 export const kill = defineFault({
   name: 'kill',
   description:
-    'Kills the container with SIGKILL. The node stops at once. Unlike in a power loss, data that the node ' +
-    'had written but not yet synced to disk survives.',
-  parameters: z.strictObject({ wholeHost }),
+    'Kills the node as if its host had died. On a test cluster, it then sends no packet until the heal. Unlike in a ' +
+    'power loss, data that the node had written but not yet synced to disk survives.',
+  parameters: z.strictObject({
+    wholeHost,
+    silent: z
+      .boolean()
+      .optional()
+      .describe('With `false`, only the programs die. Their host closes their connections, and refuses new ones.'),
+  }),
   targets: 'any',
   peers: [],
   needs: [],
@@ -15,10 +21,11 @@ export const kill = defineFault({
   returnsFrom: 'heal',
   breaks: 'target',
   variants: [{ with: {} }],
-  traits: () => ({
+  traits: ({ silent = true }) => ({
     container: 'ended',
     nodeSilent: true,
     takesNodeAway: true,
+    silencesReceiver: silent,
     canMoveLeader: true,
     healable: true,
     undoneInRunningNode: false,

@@ -9,7 +9,7 @@ const port = z.int().min(1).max(65535);
 export const partition = defineFault({
   name: 'partition',
   description:
-    'Cuts the network between the target and the other nodes. The connections through which patroni-chaos ' +
+    'Cuts the network between the target and the other nodes or clients. The connections through which patroni-chaos ' +
     'observes the target are not cut.',
   parameters: z.strictObject({
     from: peersSchema

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import Docker from 'dockerode';
 import { RUN_LABEL } from '../../../infra/docker/labels.js';
+import { switchedOff } from '../../../infra/docker/switched-off.js';
 import { containerIdOf, dockerRemote } from '../../../infra/remote/docker.js';
 import type { Remotes } from '../../../infra/remote/remotes.js';
 
@@ -50,6 +51,7 @@ export class FakeEngine {
   private memoryLimit = 0;
 
   constructor(ids: readonly string[]) {
+    switchedOff.clear();
     for (const id of ids) this.containers.set(id, { running: true, paused: false, exitCode: 0, starts: 1 });
   }
 
@@ -94,7 +96,10 @@ export class FakeEngine {
     const end = (exitCode: number) => () => Object.assign(state, { running: false, exitCode });
     const start = () => Object.assign(state, { running: true, starts: state.starts + 1 });
     return {
-      kill: () => done('kill', end(137)),
+      id,
+      kill: ({ signal }: { signal?: string } = {}) =>
+        signal === 'SIGSTOP' ? done('switch off', () => undefined) : done('kill', end(137)),
+      wait: () => Promise.resolve(),
       stop: () => done('stop', end(0)),
       start: () => done('start', start),
       restart: () => done('restart', start),
