@@ -30,6 +30,7 @@ import { awaitReads, awaitRoutes, safeRoutes } from './load/route-proof.js';
 import { awaitFirstRead, awaitFirstWrite, runSteadyPhase } from './load/steady.js';
 import { runRounds } from './steps/run-steps.js';
 import { followStuckNode } from './steps/stuck-node.js';
+import { separateProbe } from './load/client-ports.js';
 import { targetsOf } from './load/targets.js';
 import { ClusterView } from './observe/view.js';
 import { writeScenario } from './output/write-scenario.js';
@@ -190,7 +191,7 @@ class Run implements RunState {
     });
     const { cluster } = stack;
     protection?.restoreRoutesAtEnd(cluster);
-    const targets = targetsOf(cluster, scenario.stack.routes);
+    const targets = await separateProbe(this, cluster, targetsOf(cluster, scenario.stack.routes));
     const remotes = remotesOf(engine, { ...cluster, isOwnStack: !project }, project?.target.remoteOf);
     const ready = { ...stack, targets, remotes };
     for (const part of parts) await part.stackReady?.(ready);

@@ -161,7 +161,7 @@ const attemptSchema = z.object({
   timers: z.object({ ttlMs: z.number(), loopWaitMs: z.number(), retryTimeoutMs: z.number() }).optional(),
   lostWrites: z.int(),
   /** Direct writes that are missing, as in run.json. */
-  erasedWrites: z.object({ count: z.int(), ofSecondPrimary: z.int() }).optional(),
+  erasedWrites: z.object({ count: z.int(), ofSecondPrimary: z.int(), spanMs: z.number().optional() }).optional(),
   staleWrites: z.int(),
   /** What flatters its numbers, as in run.json. Absent in older campaigns. */
   conditions: z.array(z.object({ name: z.string(), text: z.string() })).optional(),

@@ -1,4 +1,4 @@
-import type { ErasedWrites } from '../../verdict/measure/results.js';
+import { formatDuration } from '../../core/units.js';
 import { describeErased } from '../../verdict/measure/writes/erased-writes.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, ComparisonOutcome } from './campaign.js';
@@ -32,9 +32,11 @@ export function describeErasedWrites({ rounds }: Pick<Cell, 'rounds'>): string[]
   const judged = rounds.filter(wasJudged);
   const erased = judged.flatMap(({ erasedWrites }) => erasedWrites ?? []);
   if (erased.length === 0) return [];
-  const sum = (key: keyof ErasedWrites): number => erased.reduce((total, one) => total + one[key], 0);
+  const sum = (key: 'count' | 'ofSecondPrimary'): number => erased.reduce((total, one) => total + one[key], 0);
   const all = describeErased({ count: sum('count'), ofSecondPrimary: sum('ofSecondPrimary') });
-  return [`${all} (${erased.length} of ${formatCount(judged.length, 'round')})`];
+  const spanMs = Math.max(...erased.map((one) => one.spanMs ?? 0));
+  const span = spanMs > 0 ? `, over up to ${formatDuration(spanMs)}` : '';
+  return [`${all} (${erased.length} of ${formatCount(judged.length, 'round')}${span})`];
 }
 
 /** By chance, an asynchronous failover loses the last write of each writer, and the default load has ten. */

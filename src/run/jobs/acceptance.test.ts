@@ -56,11 +56,11 @@ it.each(['nodes: 2', 'topology: consul'])('has no row of the acceptance test tha
   expect(await Promise.all(names.map((name) => prepareOn(text, name)))).toHaveLength(19);
 });
 
-async function prepareOnSetup(setup: string, name: string, files: Record<string, string> = {}) {
+async function prepareOnSetup(setup: string, name: string, files: Record<string, string> = {}, rtoMs = 45_000) {
   const folder = mkdtempSync(join(tmpdir(), 'acceptance-'));
   cpSync(join(packageRoot(), 'scenarios/tests/ordinary/setups', setup), folder, { recursive: true });
   for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
-  const choices = await resolveChoices({ config: [folder], rtoMs: 45_000 }, { log: () => {} });
+  const choices = await resolveChoices({ config: [folder], rtoMs }, { log: () => {} });
   const { scenario } = await prepareJob(name, { ...choices, out: '' });
   return JSON.parse(JSON.stringify(scenario)) as typeof scenario;
 }
@@ -74,6 +74,25 @@ it.each([
   const scenario = await prepareOnSetup('pgbouncer-behind-haproxy', 'pgbouncer-kill', { 'pgbouncer.service': unit });
   expect(scenario).toMatchObject({ stack: { routes: ['haproxy'] }, steps: [step] });
   expect(scenario.missingPremise).toBeUndefined();
+});
+
+it.each([
+  ['Restart=always\nRestartSec=12', '17s', []],
+  ['Restart=always\nRestartSec=22', '27s', ['leader']],
+  ['Restart=always\nRestartSec=60', '65s', ['leader']],
+  ['Restart=always\nRestartSec=600', '48s', ['leader']],
+  ['Restart=no', '48s', ['leader']],
+])('leaves a killed Patroni down for as long as "%s" does, and advises a restart', async (lines, hold, kinds) => {
+  const unit = `[Service]\nExecStart=/usr/bin/patroni /etc/patroni/patroni.yml\nKillMode=process\n${lines}\n`;
+  const { steps, departures, filesSay } = await prepareOnSetup(
+    'two-synchronous',
+    'patroni-kill',
+    { 'patroni.service': unit },
+    20_000,
+  );
+  expect([steps[0].hold, departures.map(({ kind }) => kind)]).toEqual([hold, kinds]);
+  const likely = filesSay.warnings.filter(({ isLikelyMiss }) => isLikelyMiss).map(({ rule }) => rule);
+  expect(likely).toEqual(kinds.length > 0 ? ['unit-no-restart'] : []);
 });
 
 it('skips the scenario about the rewind user where the files have none', async () => {

@@ -6,7 +6,7 @@ import { Injector } from '../../scenario/faults/injector.js';
 import { type Workload, startWorkload } from '../../scenario/workload/workload.js';
 import { ClientContainer } from '../../scenario/clients/container.js';
 import { routeEventOf } from '../../scenario/clients/events.js';
-import type { Cluster } from '../../cluster/components/cluster.js';
+import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import { containerClientRoutes } from '../../cluster/components/routers.js';
 import type { WorkloadConfig } from '../../scenario/workload/protocol.js';
 import { clientError, startClient } from './start-client.js';
@@ -17,6 +17,8 @@ import { startObservers } from '../observe/observers.js';
 import type { ReadyStack } from '../parts/part.js';
 import { hasUsersProxy } from '../../scenario/file/users-proxy.js';
 import { awaitBaseline } from './steady.js';
+import { listClientPorts } from './client-ports.js';
+import { applyTimeouts, chooseTimeouts } from './own-timeouts.js';
 import { workloadOf } from './targets.js';
 import { learnSecrets } from '../observe/learn-secrets.js';
 import { stamp, type RunState } from '../run-state.js';
@@ -39,11 +41,13 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
   const clocks = await Promise.all(
     cluster.nodes.map(async ({ name, ref }) => [name, await remotes.remoteOf(ref).clock()] as const),
   );
-  const config = await effectiveConfig(cluster, scenario, settings);
+  const found = await effectiveConfig(cluster, scenario, settings);
   const free = settings.passThrough
     ? { free: await confirmPassThrough(cluster, targets.direct, settings.passThrough) }
     : {};
-  record({ kind: 'config', ...stamp(run, 'patroni-rest'), ...config, ...free });
+  const inForce = { kind: 'config', id: 0, ...stamp(run, 'patroni-rest'), ...found, ...free } as const;
+  const config = chooseTimeouts(inForce, scenario.load, targets);
+  record(config);
   await recordBootstrap(cluster, targets.direct, run.clock, record);
   const logsDir = run.directory.file('logs');
   const isServing = hasService(scenario.clients);
@@ -65,7 +69,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
   // On the user's own project nothing tells.
   const poolsTransactions =
     poolModesIn(config).some((mode) => mode !== 'session') || scenario.stack.project !== undefined;
-  const client = workloadOf(makePatient(scenario), targets, { seed, poolsTransactions });
+  const client = applyTimeouts(workloadOf(makePatient(scenario), targets, { seed, poolsTransactions }), config);
   // The time at which a node says it executed a write means nothing where its clock can jump.
   const nodeClock = cluster.topology.hasNodeClocks ? {} : { nodeClocks: Object.fromEntries(clocks) };
   const load = { ...client, sparesProxy: hasUsersProxy(scenario.stack), ...nodeClock, clock: run.origin };
@@ -76,6 +80,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     ...remotes,
     cluster,
     connect: (node: string, database?: string) => openSuperuserSession(targets, node, database),
+    listClientPorts: run.options.project ? undefined : (node: StackNode) => listClientPorts(node, targets),
     target: run.options.project?.target ?? CONTAINERS,
     clock: run.clock,
     signal: run.signal,

@@ -6,11 +6,13 @@ import { EnvironmentError, messageOf } from '../../core/errors.js';
 import type { RecordEvent } from '../../history/events.js';
 import { addressOn } from '../../infra/docker/address.js';
 import { COMPOSE_PROJECT } from '../../infra/docker/labels.js';
+import { switchedOff } from '../../infra/docker/switched-off.js';
 import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import type { Observer } from '../../cluster/components/observer.js';
 import { isSameRef } from '../../infra/remote/remote.js';
 import { containerOf } from '../../infra/remote/docker.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
+import { SIGKILLED } from '../../scenario/faults/containers.js';
 
 const ACTIONS = ['start', 'die', 'kill', 'stop', 'pause', 'unpause', 'oom', 'restart', 'destroy'];
 
@@ -44,6 +46,8 @@ export async function observeContainers(
   const stream = await docker.getEvents({ filters: JSON.stringify(filters) });
   const listeners: ((node: string) => void)[] = [];
   let stopped = false;
+  /** The containers that were switched off. That was their end, whereas the engine ends them only at the heal. */
+  const dead = new Set<string>();
   const lines = createInterface({ input: stream });
   // readline re-emits the error of its input, which is handled below. Without a listener it would end the process.
   lines.on('error', () => undefined);
@@ -54,9 +58,13 @@ export async function observeContainers(
     const nodes = cluster.nodes.filter(({ ref }) => ref.id === Actor.ID);
     const [node] = nodes;
     if (!node) return;
-    const exitCode = Actor.Attributes['exitCode'];
+    if (Action === 'start' || Action === 'destroy') dead.delete(Actor.ID);
+    if (dead.has(Actor.ID)) return;
+    const hasDied = Action === 'kill' && switchedOff.has(Actor.ID);
+    if (hasDied) dead.add(Actor.ID);
+    const exitCode = hasDied ? SIGKILLED : Actor.Attributes['exitCode'];
     const t = clock.fromWall(timeNano / 1e6 - offset);
-    const base = { kind: 'container' as const, t, unc, src: 'engine-events', action: Action };
+    const base = { kind: 'container' as const, t, unc, src: 'engine-events', action: hasDied ? 'die' : Action };
     for (const { name } of nodes)
       record({ ...base, node: name, ...(exitCode === undefined ? {} : { exitCode: Number(exitCode) }) });
     if (Action !== 'start') return;

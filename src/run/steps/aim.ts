@@ -1,6 +1,8 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
+import { findPatroniDowntimeMs, racesKey } from '../../cluster/topology/twin/unit.js';
 import { sleep } from '../../core/wait.js';
 import type { FaultStep } from '../../scenario/file/schema.js';
+import { findReactionMs } from '../../scenario/file/worst-case.js';
 import { findNextCycleMs } from '../../verdict/measure/failover/harmless-cut.js';
 import type { ClusterView } from '../observe/view.js';
 import { awaitCycleEnd, type HaCycleContext } from './ha-cycle.js';
@@ -20,7 +22,9 @@ type AimContext = HaCycleContext & { view: ClusterView; record?: RecordEvent };
 /** Returns undefined unless the scenario is a worst case. */
 export function createAimer({ scenario, settings, loopShare }: RunOptions, context: AimContext): Aimer | undefined {
   if (!scenario.isWorstCase) return undefined;
+  const downMs = findPatroniDowntimeMs(scenario.stack.layout);
   const inForce = {
+    isRestartClose: racesKey(downMs, context) && downMs < findReactionMs(context),
     failsafeMode: settings.failsafeMode,
     primaryStartTimeoutMs: 1000 * settings.primaryStartTimeout,
     synchronousMode: settings.synchronousMode !== false,

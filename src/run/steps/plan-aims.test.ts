@@ -13,6 +13,12 @@ async function listAims(name: string, { synchronousMode = false, isFirstTimed = 
   return listFaults(steps).map((fault) => aims.get(fault));
 }
 
+it('kills a Patroni whose restart races its key when that key is at its oldest', async () => {
+  const { steps } = (await loadScenarioFile(await findScenario('patroni-kill'))).scenario;
+  const settings = { failsafeMode: false, primaryStartTimeoutMs: 300_000, synchronousMode: false };
+  expect([...planAims(steps, { ...settings, isRestartClose: true }, false).values()]).toEqual([BEFORE]);
+});
+
 it.each<[string, (object | undefined)[]]>([
   ['leader-kill', [AFTER]],
   ['leader-network-loss', [AFTER]],

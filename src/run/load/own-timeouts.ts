@@ -1,0 +1,46 @@
+import type { EffectiveConfig } from '../../history/events.js';
+import { configOn, type RouteRecord } from '../../history/route.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import type { RouteTarget } from '../../scenario/workload/dial.js';
+import type { WorkloadConfig } from '../../scenario/workload/protocol.js';
+import { USUAL_TIMEOUT_MS } from '../../verdict/measure/harness/harness-load.js';
+import { needsOwnTimeout, RECOMMENDED_ANSWER_MS, recommendWriteTimeoutMs } from '../../verdict/model/client-timeout.js';
+import type { Targets } from './targets.js';
+
+/** Notes in the records of the routes where the load has the recommended timeouts. A scenario's own timeout stays. */
+export function chooseTimeouts(config: EffectiveConfig, load: Scenario['load'], targets: Targets): EffectiveConfig {
+  if (load.statementTimeout.ms !== USUAL_TIMEOUT_MS) return config;
+  const timeouts = {
+    connectTimeoutMs: load.connectTimeout.ms,
+    writeTimeoutMs: recommendWriteTimeoutMs(config.patroni),
+  };
+  const choose = <Route extends RouteRecord>(route: Route, on: EffectiveConfig, target?: RouteTarget): Route =>
+    needsOwnTimeout(on, target?.hosts.length ?? 0) ? { ...route, ...timeouts } : route;
+  const routes = config.routes?.map((route) =>
+    choose(route, configOn(config, route), targets.routes.find(({ name }) => name === route.name)?.readWrite),
+  );
+  return {
+    ...config,
+    ...(config.route && { route: choose(config.route, config, targets.readWrite) }),
+    ...(routes && { routes }),
+  };
+}
+
+type Ends = Pick<WorkloadConfig, 'readWrite' | 'readOnly'>;
+
+/** Gives the load the timeouts that `chooseTimeouts` has noted. */
+export function applyTimeouts<Load extends Ends & Pick<WorkloadConfig, 'routes'>>(
+  load: Load,
+  { route, routes = [] }: EffectiveConfig,
+): Load {
+  const apply = <Own extends Ends>(ends: Own, { writeTimeoutMs }: Partial<RouteRecord> = {}): Own =>
+    writeTimeoutMs === undefined
+      ? ends
+      : {
+          ...ends,
+          readWrite: { ...ends.readWrite, statementTimeoutMs: writeTimeoutMs },
+          readOnly: { ...ends.readOnly, statementTimeoutMs: RECOMMENDED_ANSWER_MS },
+        };
+  const findRecord = (wanted: string): RouteRecord | undefined => routes.find(({ name }) => name === wanted);
+  return { ...apply(load, route), routes: load.routes?.map((one) => apply(one, findRecord(one.name))) };
+}
