@@ -47,11 +47,15 @@ export interface Subject {
 export type Situation =
   | 'leader-gone'
   | 'leader-silent'
+  /** The silent leader lives on. */
+  | 'leader-cut'
   | 'leader-demotes'
   | 'host-lost'
   | 'network-blip'
   | 'patroni-hangs'
   | 'patroni-dies'
+  /** What becomes of the leader's killed Patroni is up to its unit. */
+  | 'unit-decides'
   | 'postgres-dies'
   | 'disk-hangs'
   | 'handover'

@@ -12,7 +12,7 @@ export const silentCut: DrillKind = {
   failure: "a silent cut of the leader's network",
   hits: "the leader's network",
   harshness: 140,
-  situations: ['leader-gone', 'leader-silent', 'host-lost'],
+  situations: ['leader-gone', 'leader-silent', 'leader-cut', 'host-lost'],
   neededBy: ['rto', 'one-primary'],
   course: (standard) => {
     if (!hasReplica(standard)) return undefined;

@@ -225,7 +225,7 @@ describe('a failed run', () => {
   });
 
   it('counts the direct writes that a cut-off leader has lost', () => {
-    expect(replay('causes/both-nodes-promote').writes.erased).toEqual({ count: 63, ofSecondPrimary: 0 });
+    expect(replay('causes/both-nodes-promote').writes.erased).toEqual({ count: 63, ofSecondPrimary: 0, spanMs: 101 });
   });
 
   it('names the missed limit before the state at that moment', () => {

@@ -54,7 +54,7 @@ function claimsOf(result: RunResult): string[] {
     .flatMap((text) =>
       text
         .replace(/\b\d[\d.]*( m?s\b)?/g, 'N')
-        .replace(/ on a busy machine/g, '')
+        .replace(/ on a busy machine| over N(?= were erased)/g, '')
         .replace(/, then (patroni\d)/g, ', $1 took over')
         .split(/[.;](?: |$)/),
     )

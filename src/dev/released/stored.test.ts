@@ -125,7 +125,8 @@ it('the campaigns of all releases form one trend', async () => {
   const reports = mkdtempSync(join(tmpdir(), 'released-'));
   for (const release of RELEASES)
     cpSync(storedPath(release, 'campaign.json'), join(reports, 'small', 'campaigns', release, 'campaign.json'));
-  expect((await reportCommand([reports], {})).exitCode).toBe(0);
+  // The latest one has an RTO, and its pass is retracted.
+  expect((await reportCommand([reports], {})).exitCode).toBe(2);
   const rows = readFileSync(join(reports, 'index.md'), 'utf8').match(
     /^\| 20.* \| [\d.]+ s \| [\d.]+ s \|.*Patroni 4/gm,
   );

@@ -26,7 +26,7 @@ function describeEarlyLoss({
   return {
     severity: 'data-loss',
     rulesOut: 'one-primary',
-    symptoms: [{ harm: 'split-brain', when: ['leader-silent'] }],
+    symptoms: [{ harm: 'split-brain', when: ['leader-cut'] }],
     so: 'a leader that is cut off can take writes beside its successor, even with a watchdog',
   };
 }

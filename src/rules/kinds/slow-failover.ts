@@ -160,7 +160,12 @@ function weighTimers(
     rulesOutIn.push(findLeavingSituation(address));
   if (rulesOutIn.length === 0) return {};
   // A leader that has only lost its DCS takes writes until it demotes itself, so its outage is shorter than a dead one's.
-  return { rulesOut: 'rto', rulesOutIn, rulesOutUnless: [...GIVES_KEY_UP, 'leader-demotes'], isEstimate: true };
+  return {
+    rulesOut: 'rto',
+    rulesOutIn,
+    rulesOutUnless: [...GIVES_KEY_UP, 'leader-demotes', 'unit-decides'],
+    isEstimate: true,
+  };
 }
 
 /** keepalived's `fall` delays only a holder whose host lives on. */
@@ -234,7 +239,7 @@ function ofDrills(subject: Subject): Found | undefined {
     textOfRun: `the timers are too long for your limit: ${settings}${isUnreachable ? `. No timers keep a dead leader's outage below ${formatBound(LEAST_FAILOVER_MS)}` : ''}`,
     ...causes,
     symptoms: [
-      { ...ofTimers, when: ['leader-gone'], unless: GIVES_KEY_UP },
+      { ...ofTimers, when: ['leader-gone'], unless: [...GIVES_KEY_UP, 'unit-decides'] },
       { ...ofTimers, when: configuration.address ? ['proxy-lost', 'holder-lost'] : [] },
       { ...ofTimers, when: ['patroni-hangs', 'handover', 'each-node-leads'] },
       { ...ofTimers, when: standbyLostMs > 0 ? ['standby-gone'] : [] },

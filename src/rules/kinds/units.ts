@@ -4,14 +4,12 @@ import { WATCHDOG_OPTION } from '../../cluster/source/facts.js';
 import { inLayout, type FileNode, type Files } from '../../deployment/files.js';
 import { caveat, requirement, type Fix } from '../../deployment/fix.js';
 import type { Unit } from '../../cluster/topology/layout.js';
-import { downtimeMs, sparesPostgres, usesWatchdog } from '../../cluster/topology/twin/unit.js';
+import { downtimeMs, racesKey, sparesPostgres, SUPERVISOR_MS, usesWatchdog } from '../../cluster/topology/twin/unit.js';
 import { formatBound } from '../../core/units.js';
-import { inAnyDrill, fileRule } from '../rule.js';
+import { inAnyDrill, fileRule, type Found, type Subject, type Symptom } from '../rule.js';
 
 type Supervised = FileNode & { unit: Unit };
 
-/** From its start until Patroni renews the leader key, with room for a busy host. */
-const START_MS = 5000;
 /** That of Patroni's own unit (extras/startup-scripts/patroni.service), and Kubernetes' default. */
 export const USUAL_STOP_MS = 30_000;
 
@@ -29,49 +27,100 @@ function formatUnits({ names }: Files, nodes: readonly FileNode[]): string {
   return `${formatList(nodes.map(({ name }) => names[`${name}.unit`] ?? "Patroni's unit"))} on ${formatNodes(nodes)}`;
 }
 
-/** The key can expire ttl − loop_wait after the kill. A watchdog is in time only with a margin above loop_wait. */
-const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni, isStandbyCluster }, promises }) => {
-  const { ttlMs, loopWaitMs } = patroni;
-  const isFenced = ({ watchdog }: FileNode, marginMs: number): boolean =>
-    !!watchdog &&
-    usesWatchdog(watchdog) === true &&
-    (watchdog.safetyMargin === -1 ? ttlMs / 2 : watchdog.safetyMargin * 1000) > marginMs;
-  const isLate = (ms: number): boolean => ms + START_MS > ttlMs - loopWaitMs && ms > 1000;
-  const nodes = withUnit(
-    files,
-    (node) => node.mayLead && sparesPostgres(node.unit) && isLate(downtimeMs(node.unit)) && !isFenced(node, loopWaitMs),
-  );
-  const [first] = nodes;
-  if (!first || isStandbyCluster || files.nodes.filter(({ mayLead }) => mayLead).length < 2) return undefined;
-  const staysDown = ({ unit }: Supervised): boolean => !Number.isFinite(downtimeMs(unit));
+function staysDown({ unit }: Supervised): boolean {
+  return !Number.isFinite(downtimeMs(unit));
+}
+
+/** "patroni.service on db1 and db2 has Restart=no", with its line and the fix. */
+function describeRestart(
+  files: Files,
+  nodes: readonly Supervised[],
+  first: Supervised,
+): Pick<Found, 'text' | 'cause'> & { fix: Fix } {
   const settings = nodes.map((node) =>
     staysDown(node) ? `Restart=${node.unit.restart}` : `RestartSec=${formatBound(node.unit.restartDelayMs)}`,
   );
-  const isUnfenced = nodes.some((node) => !isFenced(node, -1));
-  const knowsWatchdog = nodes.some((node) => !node.watchdog || usesWatchdog(node.watchdog) !== undefined);
-  const rulesOut = isUnfenced && !promises.keepsWrites && nodes.some(staysDown);
-  const harm = promises.keepsWrites ? 'and the old one serves stale reads' : 'and writes to the old one are lost';
   return {
-    title: 'A killed Patroni leaves PostgreSQL running',
-    severity: promises.keepsWrites ? 'outage' : 'data-loss',
-    text: `${formatUnits(files, nodes)} has ${formatList(settings)} and leaves PostgreSQL running: when the leader's Patroni crashes or is killed, a replica is promoted beside it. ${isUnfenced ? 'Without a watchdog there are' : 'Until the watchdog fires there can be'} two primaries, ${harm}`,
+    text: `${formatUnits(files, nodes)} has ${formatList(settings)}`,
     cause: inLayout(first, staysDown(first) ? 'unit.restart' : 'unit.restartDelayMs'),
-    symptoms: (['split-brain', 'loss'] as const).map((kind) => ({
-      harm: kind,
-      when: ['patroni-dies'],
-      ...(promises.keepsWrites && { isExpected: false }),
-    })),
-    rulesOut: rulesOut ? 'one-primary' : undefined,
-    restsOn: rulesOut && !knowsWatchdog ? NO_DEVICE : undefined,
     fix: {
       edits: nodes.flatMap((node) => [
         ...(staysDown(node) ? [setUnit(node, 'Restart', 'on-failure')] : []),
-        ...(isLate(node.unit.restartDelayMs) ? [setUnit(node, 'RestartSec', 1)] : []),
+        ...(node.unit.restartDelayMs > SUPERVISOR_MS ? [setUnit(node, 'RestartSec', 1)] : []),
       ]),
       preconditions: [caveat('Nothing relies on a crashed Patroni staying down, such as an alert.'), NO_OTHER_MANAGER],
       cost: 'A crash of Patroni shows only in the journal. Against one that hangs, or cannot start again, only a watchdog helps.',
     },
   };
+}
+
+const WAITS_FOR_UNIT: Symptom = { harm: 'outage', when: ['unit-decides'] };
+
+/** The key can expire ttl − loop_wait after the kill. A watchdog is in time only with a margin above loop_wait. */
+function warnOfSecondPrimary(
+  files: Files,
+  { configuration: { patroni, isStandbyCluster }, promises }: Subject,
+): Found | undefined {
+  const { ttlMs, loopWaitMs } = patroni;
+  const isFenced = ({ watchdog }: FileNode, marginMs: number): boolean =>
+    !!watchdog &&
+    usesWatchdog(watchdog) === true &&
+    (watchdog.safetyMargin === -1 ? ttlMs / 2 : watchdog.safetyMargin * 1000) > marginMs;
+  const nodes = withUnit(
+    files,
+    (node) =>
+      node.mayLead &&
+      sparesPostgres(node.unit) &&
+      racesKey(downtimeMs(node.unit), patroni) &&
+      !isFenced(node, loopWaitMs),
+  );
+  const [first] = nodes;
+  if (!first || isStandbyCluster || files.nodes.filter(({ mayLead }) => mayLead).length < 2) return undefined;
+  const isUnfenced = nodes.some((node) => !isFenced(node, -1));
+  const knowsWatchdog = nodes.some((node) => !node.watchdog || usesWatchdog(node.watchdog) !== undefined);
+  const rulesOut = isUnfenced && !promises.keepsWrites && nodes.some(staysDown);
+  const harm = promises.keepsWrites ? 'and the old one serves stale reads' : 'and writes to the old one are lost';
+  const restart = describeRestart(files, nodes, first);
+  const harms = (['split-brain', 'loss'] as const).map((kind): Symptom => ({
+    harm: kind,
+    when: ['patroni-dies'],
+    ...(promises.keepsWrites && { isExpected: false }),
+  }));
+  return {
+    ...restart,
+    title: 'A killed Patroni leaves PostgreSQL running',
+    severity: promises.keepsWrites ? 'outage' : 'data-loss',
+    text: `${restart.text} and leaves PostgreSQL running: when the leader's Patroni crashes or is killed, a replica is promoted beside it. ${isUnfenced ? 'Without a watchdog there are' : 'Until the watchdog fires there can be'} two primaries, ${harm}`,
+    symptoms: [...harms, WAITS_FOR_UNIT],
+    rulesOut: rulesOut ? 'one-primary' : undefined,
+    restsOn: rulesOut && !knowsWatchdog ? NO_DEVICE : undefined,
+  };
+}
+
+/** Writes wait for the restart, or for the failover if that is sooner. Only a run shows a wait for the restart alone. */
+function warnOfOutage(files: Files, { configuration, objectives: { rtoMs = Infinity } }: Subject): Found | undefined {
+  const { patroni, estimateMs = 0 } = configuration;
+  const nodes = withUnit(files, ({ mayLead, unit }) => mayLead && downtimeMs(unit) > SUPERVISOR_MS);
+  const [first] = nodes;
+  if (!first || estimateMs <= rtoMs) return undefined;
+  const failsOver = nodes.some(({ unit }) => racesKey(downtimeMs(unit), patroni));
+  const restart = describeRestart(files, nodes, first);
+  return {
+    ...restart,
+    title: 'A killed Patroni is not restarted in time',
+    severity: 'outage',
+    text: `${restart.text}: when the leader's Patroni crashes or is killed, writes wait for ${nodes.every(staysDown) ? 'a failover' : 'its restart or a failover'}`,
+    symptoms: [WAITS_FOR_UNIT],
+    ...(failsOver ? { rulesOut: 'rto', rulesOutIn: ['unit-decides'], isEstimate: true } : { isGuess: true }),
+  };
+}
+
+/** One line of the unit mends both, so they are one warning. */
+const noRestart = fileRule('unit-no-restart', (files, subject) => {
+  const [ofPrimaries, ofOutage] = [warnOfSecondPrimary(files, subject), warnOfOutage(files, subject)];
+  if (!ofPrimaries || ofPrimaries.rulesOut || !ofOutage) return ofPrimaries ?? ofOutage;
+  const { rulesOut, rulesOutIn, isEstimate } = ofOutage;
+  return { ...ofPrimaries, rulesOut, rulesOutIn, isEstimate };
 });
 
 const otherNotEnabled = fileRule('program-not-enabled', ({ deployment }) => {

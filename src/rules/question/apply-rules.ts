@@ -3,6 +3,7 @@ import { Duration } from '../../core/duration.js';
 import { timeout } from '../../core/timeouts.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 import type { Input } from '../../deployment/input/input.js';
+import { traitsOf } from '../../scenario/faults/registry.js';
 import { findPart } from '../../scenario/faults/selectors.js';
 import type { WantedPlacement } from '../../scenario/file/placement.js';
 import type { Scenario } from '../../scenario/file/schema.js';
@@ -75,8 +76,10 @@ function findWorstPlacement({ scenario, failure, standard }: Question): WantedPl
     return faults.length === 1 ? { target: 'leader', dcsLeader: 'same-host' } : undefined;
   if (!situations.includes('host-lost')) return undefined;
   // Sessions that a virtual IP leaves behind are excused, which would hide a proxy that lets them hang.
+  const isCut = faults.some((step) => traitsOf(step).container === 'runs');
+  const showsHang = situations.includes('leader-silent') && (isCut || Boolean(standard.promises.sessionHangMs));
   if (situations.includes('leader-gone'))
-    return placeWithDcsLeader('leader', situations.includes('leader-silent') ? 'other-host' : 'same-host', standard);
+    return placeWithDcsLeader('leader', showsHang ? 'other-host' : 'same-host', standard);
   const hitsStandby = faults.some(({ target }) => target === 'commit-standby' || target === 'sync-standby');
   return hitsStandby ? placeWithDcsLeader('commit-standby', 'other-host', standard) : undefined;
 }

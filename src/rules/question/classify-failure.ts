@@ -71,11 +71,12 @@ function listOfLeader(step: FaultStep, scenario: Scenario, { configuration }: St
   const { hold } = step;
   const outlastsKey = typeof hold === 'string' ? hold === 'until-failover' : hold.ms >= configuration.patroni.ttlMs;
   const isGone = outlastsKey || scenario.expect.leader === 'changes';
+  const silence = silencesStandby(step) ? (['leader-silent'] as const) : [];
   switch (failureMode(configuration.patroni)) {
     case 'gone':
-      return isGone ? ['leader-gone', 'host-lost'] : ['network-blip'];
+      return isGone ? ['leader-gone', ...silence, 'host-lost'] : ['network-blip'];
     case 'isolated':
-      return isGone ? ['leader-gone', 'leader-silent', 'host-lost'] : ['network-blip'];
+      return isGone ? ['leader-gone', 'leader-silent', 'leader-cut', 'host-lost'] : ['network-blip'];
     case 'frozen':
       return isGone ? ['leader-gone', 'patroni-hangs'] : [];
     case 'orphaned':
@@ -94,7 +95,7 @@ function listOfLeader(step: FaultStep, scenario: Scenario, { configuration }: St
       break;
   }
   const mayFailOver = scenario.departures?.some(({ kind }) => kind === 'leader') === true;
-  if (killsPatroni) return mayFailOver ? ['leader-gone', 'patroni-dies'] : ['patroni-dies'];
+  if (killsPatroni) return [...(mayFailOver ? (['leader-gone'] as const) : []), 'patroni-dies', 'unit-decides'];
   // In failsafe mode, a leader outlasts the loss of its DCS.
   if (losesDcs(step, configuration.dcsMembers ?? 0)) return ['dcs-gone'];
   return hold === 'until-failover' ? ['leader-gone'] : [];

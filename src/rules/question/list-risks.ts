@@ -17,8 +17,8 @@ interface OtherFailure {
 
 /** The mildest first, so that a warning gets the simplest scenario that shows it. */
 const OTHER_FAILURES: readonly OtherFailure[] = [
-  { situations: ['leader-gone', 'host-lost'], scenario: 'leader-kill' },
-  { situations: ['leader-gone', 'leader-silent', 'host-lost'], scenario: 'leader-network-loss' },
+  { situations: ['leader-gone', 'leader-silent', 'host-lost'], scenario: 'leader-kill' },
+  { situations: ['leader-gone', 'leader-silent', 'leader-cut', 'host-lost'], scenario: 'leader-network-loss' },
   { situations: ['handover'], scenario: 'switchover' },
   { situations: ['standby-gone', 'host-lost'], scenario: 'replica-kill' },
   { situations: ['standby-gone', 'standby-silent'], scenario: 'commit-standby-freeze' },

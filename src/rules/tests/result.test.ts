@@ -80,7 +80,6 @@ it('is worded as in the stored text', async () => {
     ['files that differ in bootstrap.dcs', drop('synchronous_mode_strict', 'db2.yml', 'db3.yml')],
     ['a delayed replica', DELAY],
     ['no failsafe mode', drop('failsafe_mode')],
-    ['sessions that stay with a silent leader', NO_SHUTDOWN],
     ['no strict mode', drop('strict')],
   ];
   const texts = [];
@@ -511,11 +510,10 @@ describe('what a run has not tested', () => {
   });
 
   it('gives the size of a hang, its fix and the command that tests it', async () => {
-    const { result } = await run(write(NO_SHUTDOWN));
+    const { result } = await run(write(NO_SHUTDOWN), LIMITS, 'postmaster-kill');
     const edits = [{ of: 'proxy', port: 'write', option: 'on-marked-down', value: 'shutdown-sessions' }];
-    const command = 'patroni-chaos run leader-network-loss --config . --rto 45s --rpo 0';
+    const command = 'patroni-chaos run leader-kill --config . --rto 45s --rpo 0';
     expect(result).toMatchObject({
-      verdict: 'pass',
       notTested: [
         {
           text: expect.stringContaining('30 min') as string,

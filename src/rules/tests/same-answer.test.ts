@@ -47,7 +47,7 @@ const OF_OTHER_FAILURES: Readonly<Record<string, string>> = {
   'allowlist-blocks-failsafe': 'etcd-quorum-loss',
   'rest-password-differs': 'etcd-quorum-loss',
   'etcd-env-one-member': 'leader-and-etcd-leader-kill',
-  'shutdown-nor-timeout': 'leader-network-loss',
+  'shutdown-nor-timeout': 'leader-kill',
 };
 /** The audit estimates their outage. In a run the measured worst case decides, and the flawless history has quick checks. */
 const ESTIMATED = ['rise-slow'];
@@ -69,7 +69,8 @@ it.each(ONE_OF_EACH)('%s gets the same answer from run as from the audit', async
   const answers = objectivesOf(await planAudit(input, objectives), [], true);
   const isOpen = answers.some(({ untested }) => untested !== undefined);
   expect(answers.some(({ state }) => state === 'missed') ? 'fail' : isOpen ? 'inconclusive' : 'pass').toBe(verdict);
-  expect(await askRun('leader-kill', input, objectives)).toBe(other || ESTIMATED.includes(name) ? 'pass' : verdict);
+  if (other !== 'leader-kill')
+    expect(await askRun('leader-kill', input, objectives)).toBe(other || ESTIMATED.includes(name) ? 'pass' : verdict);
   // The audit predicts a harm there, which a flawless history lacks.
   if (other) expect(await askRun(other, input, objectives)).toBe('inconclusive');
 

@@ -255,19 +255,6 @@ describe('what a pass has not tested', () => {
     reached: false,
   } as const;
 
-  it.each([
-    [1, [expect.stringMatching(/^Checks of HAProxy that fall into Patroni's restart/)]],
-    [3, undefined],
-  ])("is the phase of the proxy's checks after a restart of Patroni, with fall %i", (fall, texts) => {
-    const step = { fault: 'process', target: 'leader', process: 'patroni', signal: 'kill', hold: '15s' };
-    const times = { injecting: 9950, effective: 10_000, healing: 15_000, healed: 15_100 };
-    const builder = steady()
-      .without(({ kind }) => kind === 'config')
-      .config({ haproxy: { interMs: 3000, fastinterMs: 3000, fall } })
-      .fault({ ...step, node: 'patroni1' }, times);
-    expect(judge(askWorstCase(5000, { step }), builder.events()).notTested?.map(({ text }) => text)).toEqual(texts);
-  });
-
   it('is a lagging replica, where an asynchronous cluster has met an RPO above 0', () => {
     const result = judge(
       askWorstCase(
@@ -323,4 +310,18 @@ it('of several findings, the one that is hardest to excuse decides', () => {
     { verdict: 'fail', excessMs: 1, isCertain: true },
   ];
   expect(rising.map((_one, index) => pickGravest(rising.slice(0, index + 1)))).toEqual(rising);
+});
+
+it.each([
+  [1, 'fail'],
+  [3, 'pass'],
+])("counts HAProxy's checks during Patroni's restart at their worst, with fall %i: %s", (fall, verdict) => {
+  const step = { fault: 'process', target: 'leader', process: 'patroni', signal: 'kill', hold: '15s' };
+  const times = { injecting: 9950, effective: 10_000, healing: 15_000, healed: 15_100 };
+  const builder = steady()
+    .without(({ kind }) => kind === 'config')
+    .config({ haproxy: { interMs: 3000, fastinterMs: 3000, fall } })
+    .fault({ ...step, node: 'patroni1' }, times);
+  const { checks } = judge(askWorstCase(5000, { step }), builder.events());
+  expect(checks.find(({ name }) => name === 'write-outage')?.verdict).toBe(verdict);
 });

@@ -6,6 +6,9 @@ import { findEndlessOutage, spansHeal } from '../measure/outage/endless.js';
 import { lacksRewindAtWorst } from '../measure/outage/standby-rewind.js';
 import { isDueToRecovery, recoveryWorkOf } from '../measure/rejoin/recovery-work.js';
 
+/** The rule about a unit that restarts a killed Patroni late, or never. */
+export const LATE_RESTART = 'unit-no-restart';
+
 /** What a run saw of one harm. A field that is absent is not known, and rules out no mistake. */
 export interface SeenHarm {
   kind: HarmKind;
@@ -73,9 +76,13 @@ export function fitsEvidence({ logged, sign }: Pick<Suspect, 'logged' | 'sign'>,
 
 /**
  * Returns the mistake in the user's files whose effect the run saw. An outage that ended by itself is no such effect:
- * its record says which timers ran.
+ * its record says which timers ran. The exception is one that a timely restart of Patroni would have avoided.
  */
 export function findMistakeBehind(check: string, harm: HarmKind, analysis: Analysis): FileWarning | undefined {
+  const ofUnit = analysis.scenario.filesSay?.warnings.find(
+    ({ rule, symptoms }) => rule === LATE_RESTART && symptoms.some((one) => one.harm === harm),
+  );
+  if (ofUnit && harm === 'outage') return ofUnit;
   const isOfTimers = harm === 'outage' && !hasLasted(analysis) && !lacksRewindAtWorst(analysis);
   return isOfTimers ? undefined : findSuspect(check, harm, analysis);
 }

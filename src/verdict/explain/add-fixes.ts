@@ -2,19 +2,19 @@ import { isUpperLimit } from '../../core/comparison.js';
 import { sentence } from '../../core/words.js';
 import type { FixAdvice } from '../../scenario/file/files-say.js';
 import type { Check } from '../checks/result.js';
+import { LATE_RESTART } from '../checks/mistakes.js';
 import { findUserLimitMs } from '../checks/route-limits.js';
 import type { Analysis } from '../measure/analysis.js';
+import { listRestartDrops } from '../measure/outage/restart-drop.js';
 import { listClientRecords } from '../measure/routes/client-records.js';
 import { findWorstMs, type TimedOutage } from '../model/adviser.js';
 import type { Cause } from './explain-cause.js';
 import { findReadFix } from './read-fix.js';
-import { timeHungConnections, timeRecords, timeRefusedWriters } from './timed-outages.js';
+import { timeRecords } from './timed-outages.js';
 import { findTimerFix } from './timer-fix.js';
 
 /** The rules whose fixes come from an estimate. A measurement takes their place. */
 const RULES_OF_TIMERS = ['slow-failover', 'slow-crash-recovery'];
-
-const WITH_HUNG_CONNECTIONS = 'These times include connections that wait at a silent server until HAProxy drops it.';
 
 /** Gives the causes of a run the fixes that follow from its records. `failed` are the checks that were missed. */
 export function addFixes(causes: readonly Cause[], failed: readonly Check[], analysis: Analysis): Cause[] {
@@ -31,6 +31,8 @@ function addTimerFix(causes: readonly Cause[], failed: readonly Check[], analysi
   const { writeOutage: limit, leader } = analysis.scenario.expect;
   // A leader that should have stayed is not helped by a quicker failover.
   if (!isUpperLimit(limit) || (leader === 'stays' && analysis.leadership.change)) return [...causes];
+  // A restart in time avoids the failover altogether.
+  if (causes.some(({ mistake }) => mistake?.rule === LATE_RESTART)) return [...causes];
   const missed = failed
     .map((check) => ({ check, outages: listOutages(check, analysis).filter((one) => findWorstMs(one) > limit.value) }))
     .filter(({ outages }) => outages.length > 0);
@@ -43,8 +45,7 @@ function addTimerFix(causes: readonly Cause[], failed: readonly Check[], analysi
   });
   const outages = missed.flatMap((one) => one.outages);
   const fix = findEstimatedFix(others, analysis) ?? findTimerFix(outages, limit.value, analysis);
-  const notes = missed.some(({ check }) => check.name === 'never-answered') ? [WITH_HUNG_CONNECTIONS] : [];
-  if (fix) return addFix(others, first.check, { ...fix, changes: [...fix.changes, ...notes] }, analysis);
+  if (fix) return addFix(others, first.check, fix, analysis);
   // The estimate also has timers that no record shows, such as that of a holder which keeps its virtual IP.
   const likely = analysis.scenario.filesSay?.warnings.find(({ isLikelyMiss }) => isLikelyMiss);
   if (likely?.fix && !causes.some(isOfTimers)) return addFix(causes, first.check, likely.fix, analysis);
@@ -55,10 +56,9 @@ function addTimerFix(causes: readonly Cause[], failed: readonly Check[], analysi
 function listOutages({ name }: Check, analysis: Analysis): TimedOutage[] {
   const { routeOutages, clients, facts } = analysis;
   const [load, ...others] = routeOutages;
-  if (name === 'write-outage') return timeRecords(load.records, facts.config, analysis);
+  if (name === 'write-outage')
+    return timeRecords([...load.records, ...listRestartDrops(facts, analysis)], facts.config, analysis);
   if (findUserLimitMs(analysis, 'writeOutage') === undefined) return [];
-  if (name === 'never-answered') return timeHungConnections(analysis);
-  if (name === 'hung-sessions') return timeRefusedWriters(analysis);
   if (name === 'routes') return others.flatMap((route) => timeRecords(route.records, route.facts.config, analysis));
   if (name !== 'clients') return [];
   return clients.flatMap((client) => {

@@ -1,13 +1,14 @@
-import { routerModelOf } from '../../cluster/components/router-models.js';
+import { PROXY_NAMES, routerModelOf } from '../../cluster/components/router-models.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
 import type { FileRemark } from '../../scenario/file/files-say.js';
 import type { Analysis } from '../measure/analysis.js';
-import { predictionInput } from '../measure/failover/prediction-input.js';
-import { createTerm } from '../model/timers.js';
-import { timeRefusedWriters } from './timed-outages.js';
-import { findConnectionLimit, listHungConnections } from '../measure/outage/unanswered.js';
+import { isSilenced, type Injection } from '../measure/events/injections.js';
+import { ownProxyOf } from '../measure/routes/own-proxy.js';
+import { countErasedWrites } from '../measure/writes/erased-writes.js';
+import { routeOf } from '../../history/route.js';
+import { silencesStandby } from '../../scenario/file/worst-case.js';
 import { isUpperLimit } from '../../core/comparison.js';
-import { formatDuration } from '../../core/units.js';
+import { formatBound, formatDuration } from '../../core/units.js';
 
 /** Something that can go wrong in this failure, and that the run has not met. A pass says nothing about it. */
 export interface NotTested {
@@ -23,63 +24,52 @@ export interface NotTested {
 }
 
 /** Lists what the run itself knows to lie beyond its worst case. */
-export function listNotTested(analysis: Analysis): NotTested[] {
+export function listNotTested(analysis: Analysis, hasFailed: boolean): NotTested[] {
+  // Where our fault was kinder than the real one, a failure stands.
+  const ofPass = [describeHeardDeath, describeSparedClients, describeStoppedHost];
   const describers = [
     describeLaggingReplica,
     describeMomentOfLoss,
     describeMissedAim,
-    describeChecks,
     describeAddress,
-    describeSilentHost,
-    describeRefusingLeader,
+    ...(hasFailed ? [] : ofPass),
+    describeOwnTimeouts,
+    describeErasedBeyondRpo,
   ];
   return describers.map((describe) => describe(analysis)).flatMap((text) => (text === undefined ? [] : { text }));
 }
 
-/** Patroni needs at least this long to answer again after a restart. */
-const RESTART_MS = 2000;
-
-/** Whether a router's checks fall into a restart of Patroni is luck. */
-function describeChecks({ facts, limits, injections, leadership, outage }: Analysis): string | undefined {
-  const { config } = facts;
-  const kill = injections.find(({ step, node }) => step && traitsOf(step).killsPatroni && node === leadership.before);
-  if (!limits.writeOutage?.isWorstCase || !config || !kill || outage.all.length > 0) return undefined;
-  const views = facts.members.filter(({ node, t }) => node === kill.node && t > kill.beganMs);
-  const goneAt = views.findIndex(({ reachable }) => !reachable);
-  const backMs = goneAt < 0 ? undefined : views.slice(goneAt).find(({ reachable }) => reachable)?.t;
-  const awayMs = Math.max(RESTART_MS, (backMs ?? 0) - kill.beganMs);
-  const router = routerModelOf(config);
-  const polling = router.polling?.(config);
-  if (!polling || router.untilGivenUp(config, 'refused').minMs > awayMs) return undefined;
-  return `Checks of ${polling.title} that fall into Patroni's restart. They can take the leader off the route for a while.`;
+/** A user's own container or pod closes its sockets as it ends. A proxy's death is mostly that of its program. */
+function describeHeardDeath({ facts, injections }: Analysis): string | undefined {
+  const isProxy = (name: string): boolean =>
+    PROXY_NAMES.some((role) => facts.start?.nodes.some((node) => node.name === name && node.role === role));
+  const wasHeard = (one: Injection): boolean =>
+    one.step !== null && one.effective !== null && silencesStandby(one.step) && !isSilenced(one) && !isProxy(one.node);
+  return injections.some(wasHeard) ? 'A silent dead host. This one closed its connections as it died.' : undefined;
 }
 
-/** Whether a host that is shut down falls silent before the router has dropped it, and gets a connection then, is luck. */
-function describeSilentHost(analysis: Analysis): string | undefined {
-  const { facts, limits, leadership, predictions } = analysis;
-  const { step } = leadership.causedBy ?? {};
-  const isShutDown = predictions?.mode === 'graceful' && step && traitsOf(step).takesNodeAway;
-  if (!limits.writeOutage?.isWorstCase || !facts.config || !isShutDown) return undefined;
-  const router = routerModelOf(facts.config);
-  const dropMs = router.untilDropped?.(facts.config, false)?.maxMs;
-  if (dropMs === undefined || findConnectionLimit(analysis)?.holds(dropMs) !== false) return undefined;
-  if (listHungConnections(analysis).some(({ awaitedDrop }) => awaitedDrop)) return undefined;
-  return `A connection without a timeout that ${router.title} sends to the stopped host. It can wait for up to ${formatDuration(dropMs)}.`;
+/** A cut of a user's own host leaves its way to this machine open. */
+function describeSparedClients({ facts, leadership: { causedBy } }: Analysis): string | undefined {
+  if (!facts.config || !causedBy?.step || causedBy.effective?.isSilent) return undefined;
+  const isCut = traitsOf(causedBy.step).failureMode(facts.config.patroni) === 'isolated';
+  if (!isCut || !(routerModelOf(facts.config).isDirect ?? ownProxyOf(facts, causedBy))) return undefined;
+  return 'Clients that are cut off too, and hang. Ours reached the old leader.';
 }
 
-/** Whether the old leader is back as a replica before the router has dropped it, and gets a writer then, is luck. */
-function describeRefusingLeader(analysis: Analysis): string | undefined {
-  const { facts, limits, milestones, predictions } = analysis;
-  const { T1: lastWrite, T3: keyGone } = milestones;
-  if (!limits.writeOutage?.isWorstCase || !facts.config || predictions?.mode !== 'switchover') return undefined;
-  const router = routerModelOf(facts.config);
-  if (!router.untilDropped || !lastWrite || !keyGone || timeRefusedWriters(analysis).length > 0) return undefined;
-  const dropMs = createTerm('replica-drop', predictionInput(analysis, facts.config, 'switchover')).longestMs(
-    facts.config,
-  );
-  const failingMs = keyGone.atMs - lastWrite.atMs + dropMs;
-  if (findConnectionLimit(analysis)?.holds(failingMs) !== false) return undefined;
-  return `Writers that ${router.title} still sends to the old leader once it is a replica. They can fail for up to ${formatDuration(failingMs)}.`;
+/** The load could only recover because it gives up as we recommend. */
+function describeOwnTimeouts({ facts, injections }: Analysis): string | undefined {
+  const { connectTimeoutMs = 0, writeTimeoutMs } = routeOf(facts.config);
+  if (writeTimeoutMs === undefined || !injections.some(isSilenced)) return undefined;
+  const timeouts = `${formatBound(connectTimeoutMs)} for a connection and ${formatBound(writeTimeoutMs)} for a write`;
+  return `Clients without timeouts, which hang at a silent host. Ours wait ${timeouts} (docs/reference/drivers.md).`;
+}
+
+/** The published ports of a stopped container refuse at once. */
+function describeStoppedHost({ facts, limits, leadership: { causedBy }, predictions }: Analysis): string | undefined {
+  const { connectTimeoutMs } = routeOf(facts.config);
+  const isShutDown = predictions?.mode === 'graceful' && causedBy?.step && traitsOf(causedBy.step).takesNodeAway;
+  if (!limits.writeOutage?.isWorstCase || !isShutDown || !routerModelOf(facts.config).isDirect) return undefined;
+  return `A host that is switched off after its shutdown. Each new connection can then take ${formatBound(connectTimeoutMs ?? 0)} longer.`;
 }
 
 function describeAddress({ facts, limits, leadership }: Analysis): string | undefined {
@@ -95,6 +85,14 @@ function describeMomentOfLoss({ facts, limits, ledger }: Analysis): string | und
   if (!facts.config || wentOnMs < WENT_ON_MS || wentOnMs + facts.config.patroni.loopWaitMs <= rpoMs || rpoMs === 0)
     return undefined;
   return "The loss at another moment of the leader's HA loop. It can be up to loop_wait longer than this run measured.";
+}
+
+/** The direct probe stands for the clients on the old leader's side of a cut. */
+function describeErasedBeyondRpo(analysis: Analysis): string | undefined {
+  const { rpoMs } = analysis.scenario.userOptions ?? {};
+  const { spanMs = 0 } = countErasedWrites(analysis) ?? {};
+  if (rpoMs === undefined || spanMs <= Math.max(rpoMs, WENT_ON_MS)) return undefined;
+  return `Clients that still reach the old leader, such as a job on its host. They lose ${formatDuration(spanMs)} of writes, which misses your RPO.`;
 }
 
 function findRpoMs({ lostWrites }: Analysis['limits']): number {

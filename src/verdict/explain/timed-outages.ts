@@ -1,12 +1,9 @@
 import { routerModelOf } from '../../cluster/components/router-models.js';
 import { totalOf } from '../../core/interval.js';
 import type { EffectiveConfig } from '../../history/events.js';
-import { routeOf } from '../../history/route.js';
 import type { Analysis } from '../measure/analysis.js';
 import { predictionInput } from '../measure/failover/prediction-input.js';
-import { findPartialOutage } from '../measure/outage/hung-sessions.js';
 import { listUnused, type OutageRecord } from '../measure/outage/record.js';
-import { listHungConnections, type Hang } from '../measure/outage/unanswered.js';
 import type { TimedOutage } from '../model/adviser.js';
 import { sumTerms, type Term } from '../model/terms.js';
 import { createTerm, listFailoverTimers } from '../model/timers.js';
@@ -28,32 +25,13 @@ export function timeRecords(
   const config = { ...inForce, dcs };
   return records.filter(hasWorstCase).map(({ parts, timers }) => {
     // Even a limit that is about one run is met for certain only by the worst case.
-    const unused = listUnused(timers.map((timer) => ({ ...timer, unusedMs: timer.sparedMs ?? timer.unusedMs })));
+    const inTurn = timers.filter(({ track }) => track !== 'alongside');
+    const unused = listUnused(inTurn.map((timer) => ({ ...timer, unusedMs: timer.sparedMs ?? timer.unusedMs })));
     const worstMs = unused.reduce((sum, { ms }) => sum + ms, totalOf(parts));
-    const terms = [
-      ...timers,
-      ...listHiddenDrop(timers, config, analysis).filter((one) => one.longestMs(config) <= worstMs),
-    ];
-    const outage = { terms, config, restMs: worstMs - sumTerms(terms, config) };
+    const restMs = worstMs - sumTerms(inTurn, config);
+    const awaitedMs = totalOf(timers.flatMap(({ track, used }) => (track === 'alongside' && used) || []));
+    const outage = { terms: timers, config, restMs: restMs - Math.min(awaitedMs, Math.max(0, restMs)) };
     return analysis.predictions?.mode === 'crash-in-place' ? allowForDrop(outage, analysis) : outage;
-  });
-}
-
-/** Returns the wait of connections at a silent server, if the load's route has kept some there until it dropped that. */
-export function timeHungConnections(analysis: Analysis): TimedOutage[] {
-  const { config } = analysis.facts;
-  const isHeld = ({ awaitedDrop, route }: Hang): boolean => !!config && !!awaitedDrop && route === routeOf(config).name;
-  if (!config || !listHungConnections(analysis).some(isHeld)) return [];
-  // A host that was shut down is as silent as a dead one.
-  return [{ terms: [createTerm('leader-drop', predictionInput(analysis, config, 'gone'))], config, restMs: 0 }];
-}
-
-/** Returns the wait of writers that the old leader has refused until their router dropped it. */
-export function timeRefusedWriters(analysis: Analysis): TimedOutage[] {
-  return analysis.routeOutages.flatMap((route) => {
-    const { record } = findPartialOutage('writer', route, analysis) ?? {};
-    const isRefused = record?.timers.some(({ name }) => name === 'replica-drop');
-    return record && isRefused ? timeRecords([record], route.facts.config, analysis) : [];
   });
 }
 
@@ -61,14 +39,6 @@ export function timeRefusedWriters(analysis: Analysis): TimedOutage[] {
 function hasWorstCase({ end, timers }: OutageRecord): boolean {
   if (timers.some(({ isEndless }) => isEndless)) return false;
   return !end || (end.kind === 'healed' && timers.some(({ name }) => name === 'leader-key'));
-}
-
-/** A record lacks the router's wait for a silent leader if that was over sooner. A shorter ttl can bring it out. */
-function listHiddenDrop(timers: readonly Term[], config: EffectiveConfig, analysis: Analysis): Term[] {
-  const mode = analysis.predictions?.mode;
-  const has = (wanted: string): boolean => timers.some(({ name }) => name === wanted);
-  if ((mode !== 'gone' && mode !== 'isolated') || !has('leader-key') || has('leader-drop')) return [];
-  return [createTerm('leader-drop', predictionInput(analysis, config, mode))];
 }
 
 /** After a restart in place, the router has to admit the leader only if it has dropped it. Other timers can change that. */
@@ -92,7 +62,7 @@ function allowForDrop(outage: TimedOutage, analysis: Analysis): TimedOutage {
 /** Estimates the outage of a crash after which Patroni fails over at once. */
 export function timeCrashFailover(config: EffectiveConfig, analysis: Analysis): TimedOutage {
   const input = predictionInput(analysis, config, 'crash-failover');
-  const ofDeadHost = ['dcs-election', 'leader-key', 'dead-peer', 'leader-drop'];
+  const ofDeadHost = ['dcs-election', 'leader-key', 'dead-peer', 'leader-drop', 'client-timeout'];
   const names = listFailoverTimers(input).filter((name) => !ofDeadHost.includes(name));
   const terms = (['leader-loop', ...names] as const).map((name) => createTerm(name, input));
   return { terms, config, restMs: HANDOVER_MS };

@@ -37,7 +37,7 @@ it.each([
 });
 
 it('leaves ttl alone after a switchover', () => {
-  expect(listEdits(5000, SWITCHOVER)).toEqual(['downinter', 'fastinter']);
+  expect(listEdits(5000, SWITCHOVER)).toEqual(['downinter', 'fastinter', 'inter']);
 });
 
 it('shortens loop_wait where Patroni was slow to notice a crash', () => {

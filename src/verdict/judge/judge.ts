@@ -111,7 +111,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const decisions = attempt('decisions', () => collectDecisions(analysis, missed, `${wholeCause} ${remedy}`));
   const summary = attempt('details', () => summarizeRun(analysis, verdict, checks)) ?? { headline: '' };
   const openPoints = aborted ? {} : attempt('questions', () => listOpenPoints(analysis, checks, explained?.causes));
-  const notTested = [...(openPoints?.notTested ?? []), ...(attempt('notTested', () => listNotTested(analysis)) ?? [])];
+  const ofRun = attempt('notTested', () => listNotTested(analysis, verdict === 'fail'));
+  const notTested = [...(openPoints?.notTested ?? []), ...(ofRun ?? [])];
   const cutOff = describeCutOff(compared?.differences);
   const result: RunResult = {
     schemaVersion: 1,

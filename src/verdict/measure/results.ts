@@ -217,4 +217,6 @@ export interface ErasedWrites {
   count: number;
   /** Those of them that a node acknowledged while another one was the primary too. */
   ofSecondPrimary: number;
+  /** The longest time over which one old leader acknowledged them. */
+  spanMs?: number | undefined;
 }

@@ -69,7 +69,9 @@ export function adviseOnTimers(outages: readonly TimedOutage[], limitMs: number,
 }
 
 export function findWorstMs({ terms, config, restMs }: TimedOutage): number {
-  return Math.max(0, sumTerms(terms, config) + restMs);
+  // The rest lengthens the failover, and not a wait that runs beside it.
+  const rest: Term = { name: 'rest', of: '', phase: 'client', settings: [], longestMs: () => restMs };
+  return Math.max(0, sumTerms([rest, ...terms], config));
 }
 
 /** The least RTO in whole seconds that leaves the margin free. */

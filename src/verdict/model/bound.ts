@@ -21,6 +21,8 @@ export interface TimerInput {
   isFrozen?: boolean | undefined;
   /** What becomes of a standby that is ahead of the new leader. Absent: no commit waits for such a one. */
   standbyAhead?: 'follows' | 'stays-out' | undefined;
+  /** With quorum commit, no standby is left to confirm the new leader's commits. */
+  lacksQuorum?: boolean | undefined;
   /** PostgreSQL's wal_sender_timeout; absent where it is off or unknown. */
   senderTimeoutMs?: number | undefined;
 }
@@ -35,6 +37,8 @@ export interface PredictionInput extends TimerInput {
   sinceFailsafeMs?: number | undefined;
   /** When its watchdog or supervisor killed the leader, in ms after the fault; undefined: not while it had the key. */
   resetMs?: number | undefined;
+  /** No packet of the leader reached our clients after the fault. */
+  isSilent?: boolean | undefined;
   /** Clients wrote to a leader that was cut off, through a proxy on its host. */
   wroteThroughOwnProxy?: boolean | undefined;
   /** What the leaders did for their data between the fault and the next write. */

@@ -55,10 +55,10 @@ export function keyLossOf(input: PredictionInput): KeyLoss {
   }
 }
 
-/** A cut between the nodes is none for clients that connect to the leader itself, or to a proxy on its host. */
-function clientsReachNodes({ config, wroteThroughOwnProxy }: PredictionInput): boolean {
+/** A user's own cluster is cut between its nodes. That is no cut for clients of the leader itself, or of a proxy on its host. */
+function clientsReachNodes({ config, isSilent, wroteThroughOwnProxy }: PredictionInput): boolean {
   const { isDirect, movesAddress } = routerModelOf(config);
-  return isDirect === true || movesAddress === true || wroteThroughOwnProxy === true;
+  return (isDirect === true && !isSilent) || movesAddress === true || wroteThroughOwnProxy === true;
 }
 
 /** The lease expires. `goesOn`: how long the old leader takes writes after the fault. */

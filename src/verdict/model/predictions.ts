@@ -14,7 +14,7 @@ import { withRecoveryWork } from './recovery-work.js';
 
 export type { Bound, FailureMode, PredictionInput } from './bound.js';
 
-export interface Predictions extends Pick<PredictionInput, 'isFrozen' | 'standbyAhead'> {
+export interface Predictions extends Pick<PredictionInput, 'isFrozen' | 'standbyAhead' | 'lacksQuorum'> {
   mode: FailureMode;
   phases: Record<Exclude<PhaseName, 'rejoin'>, Bound>;
   /** T1 → T8. `maxMs` is Infinity where the new leader waits for the old one, and it is not known when that is back. */
@@ -49,9 +49,15 @@ export function predict(given: PredictionInput): Predictions {
   const input: PredictionInput = given.resetMs === undefined ? given : { ...given, mode: 'gone' };
   const takeover = takeoverOf(input);
   const bounds = withLeaderDrop(withRecoveryWork(fromSettings(input, takeover), input.work), input, takeover.attemptMs);
-  const { dcsLeaderLostMs, dcs, config, isFrozen, standbyAhead } = input;
+  const { dcsLeaderLostMs, dcs, config, isFrozen, standbyAhead, lacksQuorum } = input;
   const renewsLease = findRenewalMs(dcs.model.timing, config.dcs, dcsLeaderLostMs) > 0;
-  return { ...bounds, isFrozen, standbyAhead, ...(renewsLease && { dcsLeaderLostMs }) };
+  return {
+    ...bounds,
+    isFrozen,
+    standbyAhead,
+    ...(lacksQuorum && { lacksQuorum }),
+    ...(renewsLease && { dcsLeaderLostMs }),
+  };
 }
 
 function fromSettings(input: PredictionInput, takeover: Takeover): Predictions {

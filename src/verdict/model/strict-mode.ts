@@ -21,6 +21,19 @@ export function awaitsOldLeader(
 /** The leader sends all its WAL to every standby before it stops, or it stays the leader. */
 const ORDERLY: readonly FailureMode[] = ['graceful', 'switchover', 'cut-from-dcs', 'crash-in-place'];
 
+/** The old leader is soon back as a standby, or it stays the leader. */
+const LIVES_ON: readonly FailureMode[] = ['switchover', 'cut-from-dcs', 'crash-failover', 'crash-in-place'];
+
+/**
+ * Whether the new leader's quorum consists of the old leader alone. Outside strict mode Patroni drops it, but changes
+ * nothing for loop_wait after a promotion (ha.py, process_sync_replication).
+ */
+export function willLackQuorum(mode: FailureMode, standbys: Omit<Standbys, 'synchronous'>): boolean {
+  const { patroni, commitsWait = true, confirmers } = standbys;
+  const waits = patroni.quorumCommit === true && !patroni.synchronousModeStrict && commitsWait;
+  return waits && confirmers === 2 && !LIVES_ON.includes(mode);
+}
+
 interface Standbys extends Pick<Configuration, 'patroni' | 'rewind' | 'commitsWait'> {
   /** How many of them are synchronous. */
   synchronous: number;

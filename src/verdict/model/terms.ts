@@ -40,7 +40,7 @@ export function listShares<T extends Term>(terms: readonly T[], lengthOf: (term:
     const [ms, { track }] = [lengthOf(term), term];
     if (!track) return [term, ms];
     const lostMs = Math.min(ms, Math.max(0, hiddenMs[track]));
-    hiddenMs[track] -= lostMs;
+    hiddenMs[track] = track === 'alongside' ? Math.max(hiddenMs[track], ms) : hiddenMs[track] - lostMs;
     return [term, ms - lostMs];
   });
 }

@@ -34,7 +34,9 @@ it("a record's timers name their phases and settings, and add up with other valu
   expect(record.timers.map(({ name, phase, settings }) => [name, phase, settings.map((one) => one.name)])).toEqual([
     ['leader-key', 'detection', ['ttl']],
     ['dead-peer', 'election', []],
+    ['leader-drop', 'routing', ['inter', 'fastinter', 'fall', 'timeout check']],
     ['router-checks', 'routing', ['downinter', 'fastinter', 'rise']],
+    ['promotion', 'promotion', []],
   ]);
   const { config } = input;
   const quicker = {

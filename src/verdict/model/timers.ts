@@ -1,9 +1,12 @@
+import { HAPROXY_MODEL } from '../../cluster/components/haproxy/model.js';
 import type { ProgramSetting } from '../../cluster/components/bound.js';
 import { predictMasterDownMs } from '../../cluster/components/keepalived/master-down.js';
 import type { Polling } from '../../cluster/components/router-model.js';
 import { routerModelOf } from '../../cluster/components/router-models.js';
 import type { EffectiveConfig } from '../../history/events.js';
+import { routeOf } from '../../history/route.js';
 import type { FailureMode, TimerInput } from './bound.js';
+import { recommendWriteTimeoutMs } from './client-timeout.js';
 import { findRenewalMs } from './lease.js';
 import { leaderDropOf } from './silent-nodes.js';
 import { estimateRewindWaitMs } from './standby-reply.js';
@@ -109,6 +112,13 @@ const TIMERS = {
     longestMs: ({ config }) => estimateRewindWaitMs(config.patroni),
     isEndless: ({ standbyAhead }) => standbyAhead === 'stays-out',
   },
+  'quorum-change': {
+    of: 'the new leader to give up its lost standby',
+    phase: 'client',
+    track: 'node',
+    settings: () => ofPatroni('loop_wait'),
+    longestMs: ({ config }) => config.patroni.loopWaitMs,
+  },
   'router-checks': {
     of: nameChecks,
     phase: 'routing',
@@ -154,14 +164,24 @@ const TIMERS = {
     settings: ({ config }) => findPolling(config)?.dropSettings ?? [],
     longestMs: (input) => leaderDropOf(input)?.maxMs ?? 0,
   },
+  /** A session that is open at a silent host itself waits until its client gives up. */
+  'client-timeout': {
+    of: "the clients' own timeout",
+    phase: 'client',
+    track: 'alongside',
+    settings: ({ config }) => (config.patroni.synchronousMode ? ofPatroni('ttl', 'loop_wait') : []),
+    longestMs: ({ config }) =>
+      routeOf(config).writeTimeoutMs === undefined ? 0 : recommendWriteTimeoutMs(config.patroni),
+  },
   /** An old leader that is back as a replica gets writes until the router drops it. */
   'replica-drop': {
     of: "HAProxy's checks of the old leader",
     phase: 'routing',
+    track: 'alongside',
     isOfRouter: true,
     settings: ({ config }) =>
       findPolling(config)?.dropSettings?.filter(({ name }) => !name.startsWith('timeout')) ?? [],
-    longestMs: ({ config }) => routerModelOf(config).untilGivenUp(config, 'refused').maxMs,
+    longestMs: ({ config }) => (config.haproxy ? HAPROXY_MODEL.untilGivenUp(config, 'refused').maxMs : 0),
   },
 } as const satisfies Record<string, Row>;
 
@@ -187,10 +207,13 @@ export function sumTimers(input: TimerInput, ...names: TimerName[]): number {
 }
 
 /** The timers from the death of the leader's host until the first write of its successor. */
-export function listFailoverTimers({ standbyAhead }: TimerInput): TimerName[] {
+export function listFailoverTimers({ standbyAhead, lacksQuorum }: TimerInput): TimerName[] {
   const ofElection = ['replica-loop', 'dead-peer', 'race-backoff'] as const;
-  const ofNode = standbyAhead ? (['promotion', 'standby-rewind'] as const) : (['promotion'] as const);
-  return ['dcs-election', 'leader-key', ...ofElection, ...ofNode, 'router-checks', 'pooler-retry', 'leader-drop'];
+  const ofNode: TimerName[] = ['promotion'];
+  if (standbyAhead) ofNode.push('standby-rewind');
+  if (lacksQuorum) ofNode.push('quorum-change');
+  const ofRoute = ['router-checks', 'pooler-retry', 'leader-drop', 'client-timeout'] as const;
+  return ['dcs-election', 'leader-key', ...ofElection, ...ofNode, ...ofRoute];
 }
 
 /** The timers until the leader has given up a synchronous standby that has fallen silent. */

@@ -11,10 +11,12 @@ export interface Tested extends VersionStamp {
   projectOptions?: string | undefined;
   isStrict: boolean;
   hasService: boolean;
+  hasFunction?: boolean;
   hasSeveralRoutes: boolean;
   hasSeveralFailovers?: boolean;
   isBusyCampaign?: boolean;
   hasBaseline?: boolean;
+  isOfDrill?: boolean;
 }
 
 /**
@@ -22,20 +24,21 @@ export interface Tested extends VersionStamp {
  * a run again is not enough: its faults may not have been at their worst, or too little was recorded.
  */
 const RETRACTIONS: readonly { by: string; kind: string; applies: (tested: Tested) => boolean }[] = [
-  { by: '0.16.0', kind: 'with --rto', applies: ({ userOptions }) => userOptions?.rtoMs !== undefined },
-  // A result does not show which files of the folder were left unread.
-  { by: '0.16.0', kind: 'with --config', applies: ({ userOptions }) => userOptions?.config !== undefined },
+  // Their dead hosts closed their connections, their cuts spared the clients, and they restarted Patroni early.
+  { by: '0.17.0', kind: 'with --rto', applies: ({ userOptions }) => userOptions?.rtoMs !== undefined },
+  { by: '0.17.0', kind: 'with --config', applies: ({ userOptions }) => userOptions?.config !== undefined },
+  {
+    by: '0.17.0',
+    kind: 'with an application',
+    applies: ({ hasService, hasFunction = false }) => hasService || hasFunction,
+  },
+  { by: '0.17.0', kind: 'of a drill', applies: ({ isOfDrill = false }) => isOfDrill },
   {
     by: '0.16.0',
     kind: 'with --rpo on a running cluster',
     applies: ({ userOptions, projectOptions }) => userOptions?.rpoMs !== undefined && projectOptions !== undefined,
   },
   { by: '0.14.0', kind: 'in strict synchronous mode', applies: ({ isStrict }) => isStrict },
-  {
-    by: '0.14.0',
-    kind: 'with a service and --rpo',
-    applies: ({ hasService, userOptions }) => hasService && userOptions?.rpoMs !== undefined,
-  },
   { by: '0.14.0', kind: 'on a busy machine', applies: ({ isBusyCampaign = false }) => isBusyCampaign },
   {
     by: '0.13.0',
@@ -48,7 +51,6 @@ const RETRACTIONS: readonly { by: string; kind: string; applies: (tested: Tested
     kind: 'with several routes or promotions',
     applies: ({ hasSeveralRoutes, hasSeveralFailovers = false }) => hasSeveralRoutes || hasSeveralFailovers,
   },
-  { by: '0.12.0', kind: 'with a service', applies: ({ hasService }) => hasService },
 ];
 
 /** Why a pass proves nothing, in a sentence; undefined if it stands. */
@@ -71,6 +73,8 @@ export function describeRetractedRun(result: RunResult): string | undefined {
     ...result,
     isStrict: settings?.['synchronous_mode_strict'] === 'on',
     hasService: result.clients?.some(({ service }) => service) === true,
+    hasFunction: result.clients?.some(({ isFunction }) => isFunction) === true,
+    isOfDrill: result.drill !== undefined,
     hasSeveralRoutes: (result.routes?.length ?? 0) > 1,
     hasSeveralFailovers: result.failovers.length > 1,
   });

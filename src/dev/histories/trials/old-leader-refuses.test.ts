@@ -7,25 +7,24 @@ import { readStoredRun } from '../stored-run.js';
 // The limit is 8 s in the first, whose writers fail for 7.8 s, and 7 s in the second.
 it.each([
   ['old-leader-refuses-briefly', 10.3],
-  ['old-leader-refuses', 11.1],
+  ['old-leader-refuses', 10.4],
 ])("%s counts HAProxy's checks at their worst, and shortens them", (name, worstS) => {
   const { scenario, events } = readStoredRun(`trials/${name}`);
   const { checks, outages, causes } = judge(scenarioSchema.parse(scenario), events);
-  expect(checks.find((check) => check.name === 'hung-sessions')?.verdict).toBe('fail');
-  expect((outages.find(({ kind }) => kind === 'sessions')?.worstMs ?? 0) / 1000).toBeCloseTo(worstS, 1);
+  expect(checks.find((check) => check.name === 'write-outage')?.verdict).toBe('fail');
+  expect((outages.find(({ kind }) => kind === 'route')?.worstMs ?? 0) / 1000).toBeCloseTo(worstS, 1);
   const edits = causes?.flatMap(({ fixes = [] }) => fixes.flatMap((fix) => fix.edits ?? []));
   expect(edits).toContainEqual(expect.objectContaining({ of: 'proxy', option: 'fastinter' }));
 });
 
 // Whether the old leader is back before HAProxy drops it, and gets a session then, is luck.
 it.each([
-  [8000, 1],
-  [15_000, 0],
-])('a run without such a writer names that wait under an RTO of %i ms: %i times', (rtoMs, count) => {
+  [8000, 'fail'],
+  [15_000, 'pass'],
+])('a run without such a writer has the same verdict under an RTO of %i ms: %s', (rtoMs, verdict) => {
   const { scenario, events } = readStoredRun('trials/old-leader-refuses-briefly');
   const asked = scenarioSchema.parse({ ...scenario, userOptions: { rtoMs } });
   const lucky = events.filter((one) => one.kind !== 'write' || !one.inRecovery);
-  const countRemarks = (kept: typeof events) =>
-    judge(asked, kept).notTested?.filter(({ text }) => text.includes('old leader')).length ?? 0;
-  expect([countRemarks(lucky), countRemarks(events)]).toEqual([count, 0]);
+  const judgeOutage = (kept: typeof events) => judge(asked, kept).checks.find(({ name }) => name === 'write-outage');
+  expect([judgeOutage(lucky)?.verdict, judgeOutage(events)?.verdict]).toEqual([verdict, verdict]);
 });

@@ -22,13 +22,13 @@ it.for([
 
 // HAProxy can need 8 s to drop the stopped host. Whether a connection arrives before that is luck.
 it.for([
-  [4000, 1],
-  [9000, 0],
-] as const)('a run that met no such connection names it under an RTO of %i ms: %i times', ([rtoMs, count]) => {
+  [4000, 'fail'],
+  [9000, 'pass'],
+] as const)('a run that met no such connection has the same verdict under an RTO of %i ms: %s', ([rtoMs, verdict]) => {
   const { scenario, events } = readStoredRun('trials/stopped-host-holds-connections');
-  const asked = scenarioSchema.parse({ ...scenario, userOptions: { rtoMs } });
+  const expected = { ...scenario.expect, writeOutage: `<= ${rtoMs}ms` };
+  const asked = scenarioSchema.parse({ ...scenario, expect: expected, userOptions: { rtoMs } });
   const lucky = events.filter((one) => one.kind !== 'untimed-connect' || one.t - one.startMs < 1000);
-  const listHangs = (kept: typeof events) =>
-    judge(asked, kept).notTested?.filter(({ text }) => text.includes('8.00 s')) ?? [];
-  expect([listHangs(lucky).length, listHangs(events).length]).toEqual([count, 0]);
+  const judgeOutage = (kept: typeof events) => judge(asked, kept).checks.find(({ name }) => name === 'write-outage');
+  expect([judgeOutage(lucky)?.verdict, judgeOutage(events)?.verdict]).toEqual([verdict, verdict]);
 });

@@ -55,7 +55,13 @@ export function divideOutage(record: OutageRecord, analysis: Analysis): Stretch[
   const timers = joinElection(record.timers);
   const ran = timers.map((timer): Span => {
     const { fromMs, toMs } = timer.used ?? { fromMs: 0, toMs: 0 };
-    return { fromMs, toMs, of: `waiting for ${timer.of}`, timer, isRoutine: true };
+    return {
+      fromMs,
+      toMs: Math.min(toMs, timer.overMs ?? toMs),
+      of: `waiting for ${timer.of}`,
+      timer,
+      isRoutine: true,
+    };
   });
   const healMs = end ? undefined : findLateHealMs(analysis.heals, record);
   // The milestones of a failover say nothing about reads, or about sessions that hang beyond it.

@@ -141,7 +141,8 @@ export class HistoryBuilder extends LoadHistory {
     times: { [stage in FaultStage['stage']]?: number },
   ): this {
     for (const [stage, t] of Object.entries(times) as [FaultStage['stage'], number][]) {
-      const proof = stage === 'effective' ? { proof: 'exit code 137' } : {};
+      const isSilent = what.fault === 'kill' && what.target === 'leader';
+      const proof = stage === 'effective' ? { proof: 'exit code 137', ...(isSilent && { isSilent }) } : {};
       this.add({ kind: 'fault', t, unc: 20, src: `fault:${what.fault}`, injection: 1, ...what, stage, ...proof });
     }
     return this;

@@ -4,6 +4,7 @@ import type { FailureMode } from '../../../history/failure-mode.js';
 import type { StepStage } from '../../../history/step-stage.js';
 import type { FaultStep, Scenario } from '../../../scenario/file/schema.js';
 import { isFault, isHealOf, singleSteps, type SingleStep } from '../../../scenario/file/steps.js';
+import { silencesStandby } from '../../../scenario/file/worst-case.js';
 import type { FaultSummary } from '../results.js';
 
 /** One injection of a fault, with the stages of it that were recorded. */
@@ -104,6 +105,12 @@ export function isOpenEnded({ command, healing }: Injection): boolean {
 /** Whether the fault stays in force until its heal. An operation, for example, is over by itself. */
 export function isHealable({ step }: Injection): boolean {
   return step !== null && traitsOf(step).healable;
+}
+
+/** Whether the node has stopped answering its peers, and left their connections open. Not every target's kill does that. */
+export function isSilenced({ step, effective }: Injection): boolean {
+  if (step === null || !silencesStandby(step)) return false;
+  return traitsOf(step).container !== 'ended' || effective?.isSilent === true;
 }
 
 /** Whether the injection was aimed at that node. */

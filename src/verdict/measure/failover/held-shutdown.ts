@@ -1,9 +1,8 @@
 import { formatDuration } from '../../../core/units.js';
-import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { LogLine } from '../../../history/events.js';
 import { formatList } from '../../../core/words.js';
 import type { Facts } from '../events/facts.js';
-import type { Injection } from '../events/injections.js';
+import { isSilenced, type Injection } from '../events/injections.js';
 import { durationOf, type Interval } from '../../../core/interval.js';
 import { findMax, findMin } from '../../../core/extremes.js';
 
@@ -38,8 +37,7 @@ export function heldShutdownsOf(seen: Seen): HeldShutdown[] {
 /** A node that is cut off waits for all its consumers, and nobody waits for it: its key expires meanwhile. */
 function isCutOff({ node, fromMs }: Shutdown, { injections }: Seen): boolean {
   return injections.some(
-    (one) =>
-      one.node === node && silencesConsumer(one) && one.beganMs <= fromMs && (one.healing?.t ?? Infinity) > fromMs,
+    (one) => one.node === node && isSilenced(one) && one.beganMs <= fromMs && (one.healing?.t ?? Infinity) > fromMs,
   );
 }
 
@@ -84,16 +82,12 @@ function waitForSilenced({ node, fromMs, toMs }: Shutdown, { facts, injections }
   const leader = facts.leaderKeys.findLast(({ op, t }) => op === 'put' && t <= fromMs)?.holder;
   const consumers = [...facts.consumerNodes, ...facts.patroniNodes].filter((name) => name !== node);
   const frozen = injections.filter(
-    (one) => consumers.includes(one.node) && silencesConsumer(one) && (one.effective?.t ?? Infinity) <= fromMs,
+    (one) => consumers.includes(one.node) && isSilenced(one) && (one.effective?.t ?? Infinity) <= fromMs,
   );
   const endOf = ({ healing }: Injection): number => Math.min(toMs, healing?.t ?? Infinity);
   const held = frozen.filter((one) => endOf(one) > fromMs && !hadTimedOut(one, { node, fromMs, toMs }, facts));
   if (leader !== node || held.length === 0) return null;
   return { node, fromMs, toMs: findMax(held.map(endOf)), consumers: [...new Set(held.map((one) => one.node))] };
-}
-
-function silencesConsumer({ step }: Injection): boolean {
-  return step !== null && traitsOf(step).silencesReceiver === true;
 }
 
 /** Whether a sender was gone before the shutdown began. */

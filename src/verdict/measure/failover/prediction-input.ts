@@ -5,7 +5,7 @@ import type { EffectiveConfig } from '../../../history/events.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import { mayConfirm } from '../../hazards/promises.js';
-import { findStandbyAhead } from '../../model/strict-mode.js';
+import { findStandbyAhead, willLackQuorum } from '../../model/strict-mode.js';
 import { writtenIn } from '../cluster/configuration.js';
 import { findSyncKey } from '../cluster/sync-key.js';
 import { resetDuring } from '../cluster/watchdog.js';
@@ -36,12 +36,12 @@ export function predictionInput(
   const ofDcs = injections.findLast((one) => hitsDcsLeader(one) && one.beganMs < (T3?.atMs ?? Infinity));
   const up = membersAt(nodes, site).filter((node) => wasUp(facts, node, upBeforeMs));
   const { stack } = scenario;
-  const standbyAhead = findStandbyAhead(mode, {
+  const standbys = {
     patroni: config.patroni,
     ...writtenIn(stack, up, config.patroni.ttlMs),
     synchronous: findSyncKey(facts, upBeforeMs)?.standbys.length ?? 1,
     confirmers: up.filter((node) => mayConfirm(readTags(stack.tags?.[node]), start?.versions.patroni ?? '')).length,
-  });
+  };
   return {
     config,
     mode,
@@ -49,12 +49,14 @@ export function predictionInput(
     writePacingMs,
     patroniVersion: start?.versions.patroni,
     members: up.length,
-    standbyAhead,
+    standbyAhead: findStandbyAhead(mode, standbys),
+    lacksQuorum: willLackQuorum(mode, standbys),
     work: leaderWorkIn(facts, { fromMs: upBeforeMs, toMs: T8?.atMs ?? Infinity }),
     oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
     sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,
     resetMs: T0 && T3 && endedMs !== undefined && T0.atMs + endedMs < T3.atMs ? endedMs : undefined,
     isFrozen: !!cause?.step && traitsOf(cause.step).container === 'frozen',
+    isSilent: cause?.effective?.isSilent,
     wroteThroughOwnProxy: ownProxyOf(facts, cause) !== null,
     dcsLeaderLostMs: T0 && ofDcs?.effective ? ofDcs.effective.t - T0.atMs : undefined,
   };

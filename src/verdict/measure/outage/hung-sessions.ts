@@ -13,9 +13,7 @@ import type { Facts } from '../events/facts.js';
 import { readOutageOf } from '../reads/read-outage.js';
 import { findFreeingHeal } from './endless.js';
 import { recordWait, summarizeOutage, type OutageEnd, type OutageRecord } from './record.js';
-import { measureRefusingLeader } from './refusing-leader.js';
 import { shareTimers, type RouteOutages } from './route-records.js';
-import type { Timer } from './timers.js';
 import { findMin } from '../../../core/extremes.js';
 import { listStrandedWrites, measureRetransmission } from './stranded-writes.js';
 
@@ -74,29 +72,22 @@ export function findPartialOutage(
   const hangs = [...new Set([...overtaken, ...stranded])];
   const hang = longest(hangs.map(({ startMs, t }) => ({ fromMs: startMs, toMs: t })));
   const times = { faultMs: facts.firstFaultMs ?? facts.load.fromMs, endMs: facts.load.toMs };
-  const measureDrop = (one: Interval): Timer | undefined =>
-    isWorstCase ? measureRefusingLeader(one, facts, analysis) : undefined;
   const sessions = [...Map.groupBy(own, findSlot).values()];
-  // A wait for a timer counts however brief it was, since it is longer at another timing.
   const beyondPort = listRefusedTimes(sessions, times).filter(
-    (one) =>
-      measureDrop(one) !== undefined ||
-      durationOf(one) - outages.reduce((sum, outage) => sum + overlapMs(outage, one), 0) > NOTABLE_MS,
+    (one) => durationOf(one) - outages.reduce((sum, outage) => sum + overlapMs(outage, one), 0) > NOTABLE_MS,
   );
   const failing = longest(beyondPort);
-  const drop = failing ? measureDrop(failing) : undefined;
-  if (failing && durationOf(failing) > (hang ? durationOf(hang) : 0) + (drop && !hang ? 0 : NOTABLE_MS)) {
+  if (failing && durationOf(failing) > (hang ? durationOf(hang) : 0) + NOTABLE_MS) {
     const failures = own.filter(({ outcome, t }) => outcome !== 'ok' && t > failing.fromMs && t <= failing.toMs);
     const { end, ...time } = addRefusalEnd(failing, sessions, analysis);
     const length = `${end ? 'at least ' : ''}${formatDuration(durationOf(time))}`;
-    const text = `some ${pool}s kept failing for ${length}${drop ? describeDrop(failing, drop, end) : ''}`;
+    const text = `some ${pool}s kept failing for ${length}`;
     // These failures go on from the failover, whereas a hang ends with a timeout of its own.
     const shared = pool === 'writer' && shareTimers([failing], route);
     return {
       record: {
         ...recordWait(route.name, time, firstIds(failures.toReversed())),
         ...shared,
-        ...(drop && { timers: [drop], leastMs: 0 }),
         end,
       },
       isHang: false,
@@ -113,11 +104,6 @@ export function findPartialOutage(
   const { worstMs, unused } = summarizeOutage(record);
   const atWorst = unused.length > 0 && !end ? `, and at worst for ${formatDuration(worstMs)}` : '';
   return { record, isHang: true, text: text + atWorst };
-}
-
-function describeDrop(failing: Interval, { unusedMs }: Timer, end: OutageEnd | undefined): string {
-  const worst = formatDuration(durationOf(failing) + unusedMs);
-  return `${unusedMs > 0 && !end ? `, and at worst for ${worst},` : ''} while HAProxy still sent them to the old leader`;
 }
 
 /** Undefined if the hang ended by itself. With an RTO, the load gives a statement up only once that is over. */
@@ -152,7 +138,8 @@ function findHungPool(
   const size = countSessions(pool, analysis.facts);
   const { own, hangs } = listHangs(size, all, outages, analysis.facts);
   const [worst] = hangs.toSorted((a, b) => b.t - b.startMs - (a.t - a.startMs));
-  if (!worst) return null;
+  // The result names the load's own timeouts, which end such a wait as they are meant to.
+  if (!worst || (worst.code === 'TIMEOUT' && routeOf(analysis.facts.config).writeTimeoutMs !== undefined)) return null;
   const hung = new Set(hangs.map(findSlot)).size;
   const longestMs = worst.t - worst.startMs;
   const stall = findStall(hangs, own, size);

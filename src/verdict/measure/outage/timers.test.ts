@@ -198,6 +198,14 @@ describe('a synchronous standby', () => {
     expect(measure(lose('pause', ms))).toMatchObject({ floor: 40.5, worst: 40.5 });
   });
 
+  it('whose host died silently costs as much as one that is frozen', () => {
+    const timing = lose('kill', 31_000);
+    const events = timeOutage(timing)
+      .events()
+      .map((event) => (event.stage === 'effective' ? { ...event, isSilent: true } : event));
+    expect(judge(askWorstCase(60_000, timing), events).outages[0].worstMs).toBeCloseTo(40_500, -2);
+  });
+
   it.each([2000, 9000])('that died, and was replaced after %i ms, costs one cycle of the leader', (ms) => {
     expect(measure(lose('kill', ms))).toMatchObject({ floor: 10, worst: 10 });
   });
@@ -238,7 +246,8 @@ describe('an outage from 10 s to 20 s, with a ttl of 20 s, a cycle of 1 s and ch
   function list({ run = beginRun(), first = 'patroni2', ...parts }) {
     const outage = { ...span(10_000, 20_000), last: { node: 'patroni1' }, first: first && { node: first } };
     const analysis = { scenario: { stack: {} }, failovers: [], injections: [], leadership: {}, ...parts };
-    return listTimers(outage, listFacts(run), analysis).map(({ of, used, unusedMs, unknownMs, isOfRouter }) => ({
+    const timers = listTimers(outage, listFacts(run), analysis).filter(({ name }) => name !== 'promotion');
+    return timers.map(({ of, used, unusedMs, unknownMs, isOfRouter }) => ({
       of,
       used,
       unusedMs,

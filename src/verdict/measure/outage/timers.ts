@@ -3,7 +3,6 @@ import { routerModelOf } from '../../../cluster/components/router-models.js';
 import type { EffectiveConfig, LogTag, Write } from '../../../history/events.js';
 import { faultOf, traitsOf } from '../../../scenario/faults/registry.js';
 import { findPart } from '../../../scenario/faults/selectors.js';
-import { silencesStandby } from '../../../scenario/file/worst-case.js';
 import type { Analysis } from '../analysis.js';
 import type { TimerInput } from '../../model/bound.js';
 import type { Term } from '../../model/terms.js';
@@ -11,12 +10,13 @@ import { CRASHES, createTerm, KEY_EXPIRES, type TimerName } from '../../model/ti
 import { findSenderTimeoutMs } from '../cluster/configuration.js';
 import { findSyncKey } from '../cluster/sync-key.js';
 import type { Facts } from '../events/facts.js';
-import { hitsDcsLeader, type Injection } from '../events/injections.js';
+import { hitsDcsLeader, isSilenced, type Injection } from '../events/injections.js';
 import type { FailoverFacts } from '../failover/failovers.js';
 import { isForced } from '../failover/forced.js';
 import type { Milestone } from '../results.js';
 import { routesAt } from '../failover/milestones.js';
 import { durationOf, type Interval } from '../../../core/interval.js';
+import { measureOldLeader } from './old-leader.js';
 import type { Outage } from './outage.js';
 import { findRewindWait } from './standby-rewind.js';
 
@@ -24,6 +24,8 @@ import { findRewindWait } from './standby-rewind.js';
 export interface Timer extends Term {
   /** The part of the outage in which it ran. */
   used?: Interval;
+  /** When it was over, if that was before `used` ends: it has then run beside a longer wait. */
+  overMs?: number | undefined;
   /** How much longer it would have run at its worst timing. */
   unusedMs: number;
   /** `unusedMs` as it was, where the limit is about this run alone. */
@@ -33,7 +35,7 @@ export interface Timer extends Term {
 }
 
 /** One outage, with the facts of its route. */
-interface Seen {
+export interface Seen {
   analysis: Analysis;
   facts: Facts;
   config: EffectiveConfig;
@@ -65,8 +67,8 @@ export function listTimers(outage: Outage<Write>, facts: Facts, analysis: Analys
   };
   const seen = { analysis, facts, config, outage, input };
   const within = ({ predictions }: Pick<FailoverFacts, 'predictions'>): Seen => {
-    const { mode = 'gone', dcsLeaderLostMs, isFrozen, standbyAhead } = predictions ?? {};
-    return { ...seen, input: { ...input, mode, dcsLeaderLostMs, isFrozen, standbyAhead } };
+    const { mode = 'gone', dcsLeaderLostMs, isFrozen, standbyAhead, lacksQuorum } = predictions ?? {};
+    return { ...seen, input: { ...input, mode, dcsLeaderLostMs, isFrozen, standbyAhead, lacksQuorum } };
   };
   const cut = measureSparedLoad(seen);
   const failovers = analysis.failovers.filter(({ milestones: { T3, T4 = T3 } }) => isStampInside(T4, outage));
@@ -76,12 +78,12 @@ export function listTimers(outage: Outage<Write>, facts: Facts, analysis: Analys
     ...forced.flatMap((one) => [
       ...measureKey(within(one), one, cut !== undefined),
       ...measureElection(within(one), one),
-      measureLeaderDrop(within(one), one, cut !== undefined),
+      ...measureOldLeader(within(one), one, cut !== undefined),
     ]),
     measureUnseenKey(seen),
     ...[analysis, ...forced].flatMap((one, index) => measureCrashNotice(within(one), one, index === 0) ?? []),
     ...measureRouter(seen),
-    ...failovers.map((one) => measureRewind(within(one), one)),
+    ...failovers.flatMap((one) => measureNewLeader(within(one), one)),
     ...measureStandby(seen),
   ];
   return all.filter((timer) => timer !== undefined);
@@ -109,11 +111,11 @@ function clamp(ms: number, mostMs: number): number {
 }
 
 /** A fault acts before it is proven to, so the last write dates it better, unless writes went on. */
-function findStruckMs({ beganMs, effective }: Injection, { fromMs }: Interval): number {
+export function findStruckMs({ beganMs, effective }: Injection, { fromMs }: Interval): number {
   return Math.max(beganMs, Math.min(fromMs, effective?.t ?? fromMs));
 }
 
-/** A cut spares the load's own way to the leader. A client that it hits is down from the cut on, not from the demotion. */
+/** On a user's own cluster, a cut spares the load. A client that it hits is down from the cut on, not from the demotion. */
 function measureSparedLoad({ analysis, outage: { fromMs, toMs, last, first } }: Seen): Timer | undefined {
   const cut = analysis.injections.findLast(
     ({ step, node, beganMs, healing }) =>
@@ -183,17 +185,6 @@ function measureDrop({ config, outage, input }: Seen, { leadership }: FailoverFa
   return [{ ...createTerm('router-gives-up', input), unusedMs: clamp(servedMs - minMs, maxMs - minMs) }];
 }
 
-/** Our kill resets the leader's sessions. A host that really dies is silent, and they hang until the router drops it. */
-function measureLeaderDrop({ outage, input }: Seen, { leadership }: FailoverFacts, isCut: boolean): Timer | undefined {
-  const term = createTerm('leader-drop', input);
-  const unusedMs = term.longestMs(input.config) - durationOf(outage);
-  if (unusedMs <= 0 || input.mode === 'frozen' || !leadership.causedBy) return undefined;
-  // A host whose Patroni is killed lives on, and ends the sessions of a PostgreSQL that dies with it.
-  if (leadership.causedBy.step && traitsOf(leadership.causedBy.step).killsOnce === 'patroni') return undefined;
-  const stopsAtFault = isCut || outage.fromMs - findStruckMs(leadership.causedBy, outage) <= SEEN_APART_MS;
-  return stopsAtFault ? { ...term, unusedMs } : undefined;
-}
-
 /** Without a view of the DCS, only the change of the node shows a failover, and not when the key expired. */
 function measureUnseenKey({ analysis, facts, config, input, outage: { last, first } }: Seen): Timer | undefined {
   const { causedBy } = analysis.leadership;
@@ -241,7 +232,7 @@ function measureCrashNotice(
 /** A router that polls finds a node at its next check, which may have been just over when the node became ready. */
 function measureRouter(seen: Seen): Timer[] {
   const { facts, config, outage } = seen;
-  const { fromMs, toMs, first } = outage;
+  const { toMs, first } = outage;
   const router = routerModelOf(config);
   const [node, polling] = [first?.node, router.polling?.(config)];
   if (!polling || node === undefined) return [];
@@ -254,16 +245,38 @@ function measureRouter(seen: Seen): Timer[] {
     ? facts.vipMoves.find((one) => isInside(one.t, outage) && one.held && one.node === node)
     : views.find((one, index) => isInside(one.t, outage) && one.up && views[index - 1]?.up === false);
   const taken = facts.leaderKeys.find((one) => isInside(one.t, outage) && one.op === 'put' && one.holder === node);
-  const direct = facts.directWrites.find((one) => one.target === node && one.outcome === 'ok' && one.startMs > fromMs);
-  const writableMs = Math.min(direct?.t ?? toMs, toMs);
+  const writableMs = findWritableMs(seen);
   if (!taken && !admitted)
     return polling.retryMs === undefined ? [] : measurePoolerPause(seen, writableMs, polling.retryMs);
   // The check follows the leader key, which comes before the promotion.
   const readyMs = Math.min(taken?.t ?? writableMs, toMs);
   const routedMs = Math.min(Math.max(admitted?.t ?? toMs, writableMs), toMs);
   const ran = measure('router-checks', seen, readyMs, routedMs);
-  const checks = { ...ran, unusedMs: Math.min(ran.unusedMs, polling.intervalMs) };
+  const checks = { ...ran, overMs: admitted?.t, unusedMs: Math.min(ran.unusedMs, polling.intervalMs) };
   return polling.retryMs === undefined ? [checks] : [checks, measure('pooler-retry', seen, routedMs, toMs)];
+}
+
+/** When the node that ended the outage could first have taken a write. */
+export function findWritableMs({ facts, outage: { fromMs, toMs, first } }: Seen): number {
+  const direct = facts.directWrites.find(
+    ({ target, outcome, startMs }) => target === first?.node && outcome === 'ok' && startMs > fromMs,
+  );
+  return Math.min(direct?.t ?? toMs, toMs);
+}
+
+/**
+ * What the new leader took from the key until its first commit. The part that no timer explains is a term of a fixed
+ * length, so that no fix promises to gain what the router did in that time.
+ */
+function measureNewLeader(seen: Seen, failover: FailoverFacts): Timer[] {
+  const { T4, T6 = T4 } = failover.milestones;
+  if (!T4 || !T6) return [];
+  const writableMs = findWritableMs(seen);
+  const quorum = seen.input.lacksQuorum ? measure('quorum-change', seen, T6.atMs, writableMs) : undefined;
+  const wait = quorum ?? measureRewind(seen, failover);
+  const ownMs = Math.max(0, Math.min(wait ? T6.atMs : Infinity, writableMs) - T4.atMs);
+  const own = { ...createTerm('promotion', seen.input), longestMs: () => ownMs, unusedMs: 0 };
+  return [...(ownMs > 0 && routerModelOf(seen.config).polling?.(seen.config) ? [own] : []), ...(wait ? [wait] : [])];
 }
 
 /** A pooler also pauses when its server was away for a moment without a failover. Its errors show that. */
@@ -297,12 +310,13 @@ function measureStandby(seen: Seen): Timer[] {
     ({ beganMs, healing }) => beganMs < toMs && (healing?.t ?? Infinity) > toMs,
   );
   const lost = inForce.filter(({ node }) => node !== last.node && facts.patroniNodes.includes(node));
-  if (durationOf(outage) > loopWaitMs && lost.some(({ step }) => step && silencesStandby(step)))
+  if (durationOf(outage) > loopWaitMs && lost.some(isSilenced))
     return measureSilentStandby(seen, inForce.findLast(hitsDcsLeader));
   const hasDied = (one: Injection): boolean =>
     one.step !== null &&
     (findPart(one.step.target) === 'sync-standby' ||
       findSyncKey(facts, one.beganMs)?.standbys.includes(one.node) === true) &&
+    !isSilenced(one) &&
     ENDS_RECEIVER.includes(traitsOf(one.step).killsOnce ?? '') &&
     Math.abs(findStruckMs(one, outage) - fromMs) <= SEEN_APART_MS;
   return !quorumCommit && lost.some(hasDied) ? [measure('leader-loop', seen, fromMs, toMs)] : [];

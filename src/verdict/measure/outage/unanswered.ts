@@ -96,8 +96,6 @@ export interface Hang {
   /** What its router does by design, if it began while a node was silent. */
   why: string | undefined;
   isStranded: boolean;
-  /** It waited at a silent server, until the router dropped that. */
-  awaitedDrop?: true;
 }
 
 /**
@@ -156,7 +154,7 @@ function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
   const seen = { id, record: wait, route: record.name, where, afterMs: t - back.t, isStranded };
   if (isStranded) return { ...seen, freeze: undefined, why: STRANDED };
   if (!freeze && isEndedByDrop(attempt, config, facts))
-    return { ...seen, freeze, why: `${router.title} had not yet dropped a silent server`, awaitedDrop: true };
+    return { ...seen, freeze, why: `${router.title} had not yet dropped a silent server` };
   return { ...seen, freeze, why: isInFault ? router.whyHangs : undefined };
 }
 
