@@ -25,6 +25,12 @@ it.for(CELLS.map((cell) => [cell.name, cell] as const))('%s', async ([name, cell
   if (!probed) throw new Error(`the run had no load:\n${stderr}\n${stdout}`);
   const result = readResult(probed.directory);
   expect.soft(listDifferences(cell, result, stdout, probed.outages), stdout).toEqual([]);
+  if (cell.scenario === 'leader-kill' && result.verdict !== 'inconclusive' && cell.router.startsWith('haproxy')) {
+    const hasOwnTimeouts = result.notTested?.some(({ text }) => text.startsWith('Clients without timeouts'));
+    const hangs = result.checks.some(({ name, verdict }) => name === 'hung-sessions' && verdict === 'fail');
+    const isLate = probed.hungMs > (result.userOptions?.rtoMs ?? Infinity);
+    if (!hasOwnTimeouts) expect.soft(isLate, `a session without a timeout hung for ${probed.hungMs} ms`).toBe(hangs);
+  }
   if (!cell.afterFix) return;
 
   const { retry } = await commandsOf(result, await findScenario(cell.scenario));

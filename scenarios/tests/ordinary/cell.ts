@@ -42,6 +42,8 @@ export interface Setup {
   sound: Readonly<Record<'leader-kill', Answer> & Partial<Record<Scenario, Answer>>>;
   /** It makes `leader-kill` fail. The deciding line is the changed one, unless `line` names another. */
   mistake?: Mistake;
+  /** Further mistakes by their names, each with the scenario that it fails. */
+  planted?: Readonly<Record<string, Mistake & { scenario: Scenario }>>;
   /** Limits that the sound files miss because of their timers. */
   tight?: Partial<Record<Tight, Required<Omit<Answer, 'verdict'>>>>;
 }
@@ -59,7 +61,7 @@ export interface Cell extends Required<Answer> {
 }
 
 export function listCells(table: Readonly<Record<string, Setup>>): Cell[] {
-  return Object.entries(table).flatMap(([setup, { sound, mistake, tight = {}, ...shared }]): Cell[] => [
+  return Object.entries(table).flatMap(([setup, { sound, mistake, planted, tight = {}, ...shared }]): Cell[] => [
     ...Object.entries(sound).map(([scenario, answer]) => ({
       ...shared,
       ...answer,
@@ -67,11 +69,15 @@ export function listCells(table: Readonly<Record<string, Setup>>): Cell[] {
       setup,
       scenario: scenario as Scenario,
     })),
-    ...(mistake ? [mistake] : []).map((one): Cell => ({
+    ...Object.entries({
+      ...(mistake && { mistake: { ...mistake, scenario: 'leader-kill' as const } }),
+      ...planted,
+    }).map(([name, one]): Cell => ({
       ...shared,
-      name: `${setup}/mistake`,
+      name: `${setup}/${name}`,
       setup,
-      scenario: 'leader-kill',
+      scenario: one.scenario,
+      limit: one.limit ?? shared.limit,
       mistake: one,
       verdict: 'fail',
       outage: one.outage,

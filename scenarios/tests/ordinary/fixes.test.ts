@@ -40,7 +40,10 @@ async function expectFixed(cell: Cell, findFixes: (folder: string) => Promise<Fi
 
 const mistakes = CELLS.filter(({ mistake }) => mistake).map((cell) => [cell.name, cell] as const);
 
-it.for(mistakes)('the files of %s meet the limit after their fix', ([, cell]) =>
+// The other mistakes show only in a run.
+const foregone = mistakes.filter(([, { scenario }]) => scenario === 'leader-kill');
+
+it.for(foregone)('the files of %s meet the limit after their fix', ([, cell]) =>
   expectFixed(cell, async (folder) => (await ask(cell, folder))?.fixes ?? []),
 );
 

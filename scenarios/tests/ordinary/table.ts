@@ -6,7 +6,9 @@ import { listCells, type Answer, type Line, type Setup } from './cell.js';
  *
  * - A dead or cut-off leader costs at least ttl − loop_wait. It costs at most ttl + 4.5 s + the route's time. The 4.5 s
  *   are etcd's scan for expired leases (0.5 s), the question to the dead leader (2 s), the election and the promotion.
- * - A stopped leader releases its key, so it costs at most 6 s + the route's time.
+ * - A stopped leader releases its key, so it costs at most 6 s + the route's time. A connection can also wait at its silent
+ *   host until HAProxy drops that: inter + fall × inter + (fall − 1) × fastinter. After a switchover, the old leader can
+ *   refuse writers for fall × inter after its shutdown.
  * - HAProxy's time is downinter + (rise − 1) × fastinter, and both are `inter` by default.
  * - keepalived's time is rise × interval + 3.6 × advert_int. `fall` plays no part in admitting a node.
  * - Linux repeats an unanswered connection attempt after 19 s, and then after 35 s. A limit for a virtual IP allows that.
@@ -35,8 +37,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     sound: {
       'leader-kill': pass(20, 34.5),
       'leader-stop': pass(0, 6),
-      // Without a proxy, clients may reach the leader until it demotes itself, after loop_wait + retry_timeout.
-      'leader-network-loss': pass(5, 34.5),
+      'leader-network-loss': pass(20, 34.5),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_FAILSAFE,
     },
@@ -49,8 +50,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     sound: {
       'leader-kill': pass(15, 24.5),
       'leader-stop': pass(0, 6),
-      // In failsafe mode, the leader tries the other node for 4 s more. It demotes itself within 19 s.
-      'leader-network-loss': pass(3, 24.5),
+      'leader-network-loss': pass(15, 24.5),
       // Patroni is the container's first process, so PostgreSQL dies and restarts with it.
       'patroni-kill': { ...pass(0.5, 24.5), line: { file: /compose\.yml/, text: 'entrypoint: [patroni]' } },
       'etcd-quorum-loss': NO_OUTAGE,
@@ -86,7 +86,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     line: ttl(30),
     sound: {
       'leader-kill': pass(23, 40.5),
-      'leader-stop': pass(3, 12),
+      'leader-stop': pass(3, 18),
       'leader-network-loss': pass(23, 40.5),
       'patroni-kill': NO_OUTAGE,
       // Nothing is lost, and there is no port for reads that could miss a limit.
@@ -98,9 +98,28 @@ const TABLE: Readonly<Record<string, Setup>> = {
       to: 'inter 10s fall 3 rise 3',
       outage: [40, 64.5],
     },
+    planted: {
+      // The failover is as quick as ever, but open sessions stay with the dead host.
+      'kept-sessions': {
+        scenario: 'leader-kill',
+        file: /haproxy\.cfg/,
+        from: ' on-marked-down shutdown-sessions',
+        to: '',
+        line: { file: /haproxy\.cfg/, text: 'default-server' },
+        outage: [23, 40.5],
+      },
+      // The key can expire 20 s after the kill. HAProxy has dropped the old leader 6 s to 9 s after it.
+      'late-restart': {
+        scenario: 'patroni-kill',
+        file: /patroni\.service/,
+        from: 'RestartSec=1',
+        to: 'RestartSec=24',
+        outage: [10, 40.5],
+      },
+    },
     tight: {
       'postmaster-kill': { limit: '--rto 9s', outage: [0.5, 19], line: { file: /\.yml$/, text: 'loop_wait: 10' } },
-      switchover: { limit: '--rto 5s', outage: [3, 12], line: { file: /haproxy\.cfg/, text: 'inter 3s' } },
+      switchover: { limit: '--rto 5s', outage: [3, 15], line: { file: /haproxy\.cfg/, text: 'inter 3s' } },
     },
   },
   'haproxy-two-ports': {
@@ -109,7 +128,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     line: ttl(30),
     sound: {
       'leader-kill': pass(23, 40.5),
-      'leader-stop': pass(3, 12),
+      'leader-stop': pass(3, 18),
       'leader-network-loss': pass(23, 40.5),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_OUTAGE,
@@ -134,8 +153,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     sound: {
       'leader-kill': pass(28, 43.5),
       'leader-stop': pass(3, 15),
-      // The HAProxy on the leader's own host still reaches it, until it demotes itself.
-      'leader-network-loss': pass(1, 43.5),
+      'leader-network-loss': pass(28, 43.5),
       // With `fastinter 1s`, HAProxy marks a node down whose Patroni is away for 2 s.
       'patroni-kill': pass(0, 7),
       'etcd-quorum-loss': NO_OUTAGE,
@@ -167,7 +185,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     line: ttl(20),
     sound: {
       'leader-kill': pass(17, 28.5),
-      'leader-stop': pass(2, 10),
+      'leader-stop': pass(2, 12),
       'leader-network-loss': pass(17, 28.5),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_OUTAGE,
@@ -205,7 +223,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     sound: {
       'leader-kill': undecided(20, 34.5),
       'leader-stop': undecided(0, 6),
-      'leader-network-loss': undecided(5, 34.5),
+      'leader-network-loss': undecided(20, 34.5),
       'patroni-kill': undecided(0, 0),
       'etcd-quorum-loss': undecided(0, 0),
     },
@@ -223,7 +241,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     line: ttl(20),
     sound: {
       'leader-kill': pass(17, 28.5),
-      'leader-stop': pass(2, 10),
+      'leader-stop': pass(2, 12),
       'leader-network-loss': pass(17, 28.5),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_OUTAGE,
@@ -278,13 +296,25 @@ const TABLE: Readonly<Record<string, Setup>> = {
     line: ttl(30),
     sound: {
       'leader-kill': pass(23, 40.5),
-      'leader-stop': pass(3, 12),
+      'leader-stop': pass(3, 18),
       'leader-network-loss': pass(23, 40.5),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_FAILSAFE,
       'haproxy-kill': { verdict: 'fail', outage: 'endless', line: { file: /haproxy\.cfg/, text: 'bind' } },
     },
     mistake: { file: /db2\.yml/, from: 'nofailover: false', to: 'nofailover: true', outage: 'endless' },
+    planted: {
+      // For loop_wait after its promotion, the new leader's commits wait for the old one.
+      'quorum-pair': {
+        scenario: 'leader-stop',
+        limit: '--rto 10s',
+        file: /db[12]\.yml/,
+        from: 'synchronous_mode: true',
+        to: 'synchronous_mode: quorum',
+        line: { file: /db[12]\.yml/, text: 'loop_wait: 10' },
+        outage: [10, 18],
+      },
+    },
     tight: { 'replica-network-loss': { limit: '--rto 35s', outage: [20, 42], line: ttl(30) } },
   },
   'three-strict': {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findAddresses, type Route } from './addresses.js';
+import { PatientSession } from './patient.js';
 import { Writer } from './writer.js';
 
 /** What the prober saw beside one run. It is also stored in the run's directory, as prober.json. */
@@ -11,6 +12,8 @@ export interface Probed {
   route: string;
   /** On the clock of the run. `isOpen`: writes were still down when the run ended its load. */
   outages: { fromMs: number; lengthMs: number; isOpen: boolean }[];
+  /** The longest that a session without a timeout has waited, at any address of the route. */
+  hungMs: number;
 }
 
 /** The few fields of a history that the prober reads. None of them is a measurement. */
@@ -62,6 +65,7 @@ async function probeRun(directory: string, pid: number, ended: AbortSignal): Pro
   let start: Event | undefined;
   let route: Route | undefined;
   let writer: Writer | undefined;
+  let sessions: PatientSession[] = [];
   for await (const event of followHistory(join(directory, 'history.ndjson'), ended)) {
     if (event.kind === 'run-start') start = event;
     if (event.kind === 'phase' && PHASES_AFTER_LOAD.includes(event.phase ?? '')) break;
@@ -70,14 +74,16 @@ async function probeRun(directory: string, pid: number, ended: AbortSignal): Pro
     const addresses = await findAddresses(route, pid, start?.nodes?.[0]?.ip ?? '');
     if (addresses.length === 0) return null;
     writer = new Writer(addresses);
+    sessions = addresses.map((address) => new PatientSession(address));
   }
   if (!writer || !route) return null;
   const originMs = Date.parse(start?.startedAt ?? '');
   const outages = writer
     .stop()
     .map(({ fromMs, toMs, isOpen }) => ({ fromMs: fromMs - originMs, lengthMs: toMs - fromMs, isOpen }));
-  writeFileSync(join(directory, 'prober.json'), JSON.stringify({ route: route.name, outages }));
-  return { directory, route: route.name, outages };
+  const hungMs = Math.max(...sessions.map((session) => session.stop()));
+  writeFileSync(join(directory, 'prober.json'), JSON.stringify({ route: route.name, outages, hungMs }));
+  return { directory, route: route.name, outages, hungMs };
 }
 
 async function* followHistory(file: string, ended: AbortSignal): AsyncGenerator<Event> {
