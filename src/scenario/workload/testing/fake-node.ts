@@ -37,7 +37,7 @@ export type Reply = 'hang' | 'close' | 'local-only' | Row[] | { code: string; me
 
 const TYPE_IDS: Readonly<Record<string, number>> = { boolean: 16, number: 701 };
 const TEXT_TYPE_ID = 25;
-const READ_ONLY = { code: '25006', message: 'cannot execute INSERT in a read-only transaction' };
+const READ_ONLY: Reply = { code: '25006', message: 'cannot execute INSERT in a read-only transaction' };
 const LOCAL_ONLY = message('N', 'SWARNING\0C01000\0Mcanceling wait\0RSyncRepWaitForLSN\0\0');
 
 /**
