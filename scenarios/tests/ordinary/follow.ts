@@ -49,8 +49,12 @@ export async function makeEdits(folder: string, fixes: readonly FixAdvice[]): Pr
   const input = await readConfig([folder], { chosen: {}, provide: () => Promise.resolve(), log: () => undefined });
   const { files, left } = editFiles(input, edits);
   for (const { path, after } of files.changed()) writeFileSync(path, after);
-  for (const { edit } of left) {
-    const step = edit.of === 'hand' && STEPS[edit.value];
+  // The runbook puts a unit's settings into a drop-in. A person changes the line that the result names.
+  for (const edit of [...left.map((one) => one.edit), ...edits.filter(({ of }) => of === 'unit')]) {
+    const step =
+      edit.of === 'unit'
+        ? inFiles(/patroni\.service/, [new RegExp(`(?<=^${edit.key}=).*`, 'm'), String(edit.value)])
+        : edit.of === 'hand' && STEPS[edit.value];
     if (!step) throw new Error(`no step makes ${JSON.stringify(edit)}`);
     for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
       const file = join(folder, path);
