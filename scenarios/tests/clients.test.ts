@@ -48,7 +48,7 @@ it("measures the manual's shell client, and fails clients that crash, print rubb
   expect(byName['shell']?.outageMs).toBeGreaterThan(0);
   expect(byName['twice']?.doubled).toBeGreaterThan(2);
   expect(byName['rubbish']?.lastLines?.at(-1)).toBe('Oops');
-  expect(read('logs/client-crash.log')).toContain('gave up with ***');
+  expect(read('logs/client-crash.log')).toContain('gave up with [hidden]');
   expect(writes).toMatchObject({ unexpected: 0, duplicated: 0 });
 });
 

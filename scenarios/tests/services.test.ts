@@ -77,7 +77,7 @@ it('fails services that keep a dead connection, exit, lose or double writes, and
   });
   const { reason } = result.checks.find(({ name }) => name === 'clients') ?? {};
   expect(reason).toMatch(
-    /keeps-connection had not recovered after .*HTTP 500: Error for Bearer \*\*\*: .*not queryable/,
+    /keeps-connection had not recovered after .*HTTP 500: Error for Bearer \[hidden\]: .*not queryable/,
   );
   expect(reason).toMatch(/exits ended with exit code 1/);
   expect(reason).toMatch(/swallows-errors acknowledged [1-9].* never stored/);

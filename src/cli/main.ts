@@ -5,12 +5,13 @@ import { CommanderError } from 'commander';
 import { foldExitCodes } from './exit-code.js';
 import { formatJson } from './json-output.js';
 import { ChaosError, ExitCode, messageOf } from '../core/errors.js';
-import { maskOutgoing } from '../core/output.js';
+import { escapeReordering } from '../core/reordering.js';
 import { pathHint } from './path-hint.js';
 import { program } from './program.js';
 import { namesHosts, withNamedConsent } from './options/ssh-options.js';
 import { formatError } from './messages.js';
 import { watchWrites } from './standard-streams.js';
+import { maskMessage } from '../core/secrets/mask.js';
 
 // A terminal that is closed, or a `tee` that dies of the same Ctrl-C, must not end a run before it has healed.
 const flushStdout = watchWrites(process.stdout);
@@ -20,7 +21,7 @@ const flushStderr = watchWrites(process.stderr);
 for (const stream of [process.stdout, process.stderr]) {
   const write = stream.write.bind(stream) as (chunk: unknown, ...rest: unknown[]) => boolean;
   stream.write = (chunk: unknown, ...rest: unknown[]): boolean =>
-    write(typeof chunk === 'string' ? maskOutgoing(chunk) : chunk, ...rest);
+    write(typeof chunk === 'string' ? escapeReordering(chunk) : chunk, ...rest);
 }
 
 /** Most of a static audit's time goes into loading its modules, and `require` does that with a quarter less CPU. */
@@ -53,14 +54,14 @@ function explain(error: unknown): ExitCode {
   const known = error instanceof ChaosError;
   if (process.argv.includes('--json')) {
     const { code, hint } = known ? error : { code: 'HARNESS', hint: undefined };
-    process.stdout.write(formatJson({ error: { code, message: messageOf(error), hint: hint ?? null } }));
+    process.stdout.write(formatJson({ error: { code, message: maskMessage(messageOf(error)), hint: hint ?? null } }));
   }
   if (known) {
     process.stderr.write(formatError(error));
     return error.exitCode;
   }
   const trace = error instanceof Error ? error.stack : String(error);
-  process.stderr.write(`error: this is a bug in patroni-chaos, please report it:\n${trace ?? ''}\n`);
+  process.stderr.write(`error: this is a bug in patroni-chaos, please report it:\n${maskMessage(trace ?? '')}\n`);
   return ExitCode.environment;
 }
 

@@ -1,6 +1,7 @@
 import { resolveManual } from '../core/manual.js';
 import { locatePackage } from '../core/paths.js';
 import { columns, wrap } from '../verdict/report/terminal/text.js';
+import { maskMessage } from '../core/secrets/mask.js';
 
 const COMMAND = /`[^`]+`|(?<=^|: )patroni-chaos .*/g;
 
@@ -31,5 +32,5 @@ export function fitMessage(text: string, indent = '', width = measureStderr()): 
 
 /** An error for stderr, with its hint below it. */
 export function formatError({ message, hint }: { message: string; hint?: string | undefined }): string {
-  return `${fitMessage(`error: ${message}`)}\n${hint ? `${fitMessage(hint, '  ')}\n` : ''}`;
+  return `${fitMessage(`error: ${maskMessage(message)}`)}\n${hint ? `${fitMessage(hint, '  ')}\n` : ''}`;
 }

@@ -3,39 +3,27 @@ import { rename, rm, writeFile } from 'node:fs/promises';
 import { finished } from 'node:stream/promises';
 import { EnvironmentError, messageOf } from './errors.js';
 import { escapeReordering } from './reordering.js';
-import { hideKnown } from './secrets/known.js';
 
-/** The one writer of all that may be published: the files below `--out`, and the messages of a command. */
+/** The one writer of the files below `--out`. It masks nothing: a field is masked before it is formatted. */
 
 /** A file that grows while a run lasts. */
 export interface OutputStream {
-  /** Takes whole lines, since a secret is not recognized in two halves. */
   write(lines: string): void;
   /** Resolves once all is on disk, or the stream has reported its error. */
   close(): Promise<void>;
 }
 
-/** Returns a text as it may leave the process. */
-export function maskOutgoing(text: string): string {
-  return escapeReordering(hideKnown(text));
-}
-
 /** @throws EnvironmentError `REPORT_WRITE` */
 export function write(file: string, text: string): Promise<void> {
-  return orRefuse(file, () => writeFile(file, maskOutgoing(text)));
-}
-
-function maskBytes(bytes: Buffer): Buffer | string {
-  const masked = hideKnown(bytes.toString());
-  return masked === bytes.toString() ? bytes : masked;
+  return orRefuse(file, () => writeFile(file, escapeReordering(text)));
 }
 
 /** Replaces a file atomically. Bytes, as those of a patch, keep their encoding. @throws EnvironmentError `REPORT_WRITE` */
 export async function writeWhole(path: string, text: string | Buffer): Promise<void> {
   const fresh = `${path}.${process.pid}`;
-  const masked = typeof text === 'string' ? maskOutgoing(text) : maskBytes(text);
+  const content = typeof text === 'string' ? escapeReordering(text) : text;
   try {
-    await orRefuse(path, () => writeFile(fresh, masked).then(() => rename(fresh, path)));
+    await orRefuse(path, () => writeFile(fresh, content).then(() => rename(fresh, path)));
   } catch (error) {
     // A full disk leaves an empty file.
     if (existsSync(fresh)) await rm(fresh);
@@ -51,7 +39,7 @@ export function append(file: string, lines: string): void {
 /** As `write`, for a caller that cannot wait. `flag` is that of `fs.open`. */
 export function writeNow(file: string, text: string, flag = 'w'): void {
   try {
-    writeFileSync(file, maskOutgoing(text), { flag });
+    writeFileSync(file, escapeReordering(text), { flag });
   } catch (error) {
     throw describeFailure(file, error);
   }
@@ -62,7 +50,7 @@ export function openOutput(file: string, onError: (error: Error) => void, flags 
   const stream = createWriteStream(file, { flags }).on('error', onError);
   return {
     write: (lines) => {
-      if (stream.writable) stream.write(maskOutgoing(lines));
+      if (stream.writable) stream.write(escapeReordering(lines));
     },
     close: () => finished(stream.end()).catch(() => undefined),
   };

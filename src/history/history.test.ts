@@ -1,11 +1,12 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { EnvironmentError } from '../core/errors.js';
 import { packageVersion } from '../core/paths.js';
 import { readHistory } from './read.js';
 import { Recorder } from './recorder.js';
+import { forgetSecrets, keepNames, rememberSecret } from '../core/secrets/mask.js';
 
 let directory = '';
 beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'patroni-chaos-test-'))));
@@ -43,11 +44,13 @@ describe('a history on disk', () => {
   it('has no secret, and neither have the events in memory, while the recorded object keeps its own', async () => {
     const file = join(directory, 'history.ndjson');
     const recorder = new Recorder(file, unexpected);
-    recorder.mask.keepNames(['prod-db1']).addSecrets(['Sw0rdfish', 'prod-db1', 'leftovers', 'leader']);
+    onTestFinished(forgetSecrets);
+    keepNames(['prod-db1']);
+    ['Sw0rdfish', 'prod-db1', 'leftovers', 'leader'].forEach(rememberSecret);
     const items = ['the leader prod-db1 refused Sw0rdfish', 'no answer from https://a.example/?sig=abc: \u202egnp'];
     recorder.record({ kind: 'leftovers', t: 1, unc: 0, src: 'runner', items });
     await recorder.close();
-    const masked = ['the leader prod-db1 refused [hidden]', 'no answer from https://a.example/?[hidden]: \u202egnp'];
+    const masked = ['the leader prod-db1 refused [hidden]', 'no answer from https://a.example/?sig=[hidden]: \u202egnp'];
     expect(recorder.events).toMatchObject([{ kind: 'leftovers', items: masked }]);
     expect(await readHistory(file)).toEqual(recorder.events);
     expect(readFileSync(file, 'utf8')).toContain(String.raw`\u202egnp`);

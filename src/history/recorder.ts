@@ -1,6 +1,5 @@
 import { packageVersion } from '../core/paths.js';
 import { EnvironmentError, messageOf } from '../core/errors.js';
-import { Mask } from '../core/secrets/mask.js';
 import { openOutput, type OutputStream } from '../core/output.js';
 import type { HistoryEvent, NewEvent } from './events.js';
 import { maskEvent } from './mask-event.js';
@@ -13,8 +12,6 @@ const FLUSH_EVERY_MS = 200;
  */
 export class Recorder {
   readonly events: HistoryEvent[] = [];
-  /** Every event passes it before it is kept, written or shown. */
-  readonly mask = new Mask();
   private readonly listeners = new Set<(event: HistoryEvent) => void>();
   private readonly stream: OutputStream;
   private readonly timer: NodeJS.Timeout;
@@ -34,7 +31,7 @@ export class Recorder {
     const numbered: HistoryEvent = { id: this.events.length + 1, ...event };
     if (numbered.id === 1) numbered.harnessVersion = packageVersion();
     roundTimes(numbered);
-    maskEvent(numbered, this.mask);
+    maskEvent(numbered);
     this.events.push(numbered);
     this.pending.push(JSON.stringify(numbered));
     for (const listener of this.listeners) listener(numbered);

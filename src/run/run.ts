@@ -54,6 +54,7 @@ import { maskScenario } from '../scenario/file/mask.js';
 import { awaitLateOutage } from './load/late-outage.js';
 import { showNodesIn } from '../core/node-names.js';
 import { rememberCluster } from './stack/kept-cluster.js';
+import { maskMessage } from '../core/secrets/mask.js';
 
 /** A route without an acknowledged write for this long is down, even under the slowest load. */
 const SILENT_MS = 3000;
@@ -93,7 +94,7 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const known = { startedAt: startedAt.toISOString(), seed: options.seed };
   const result = { ...judge(maskScenario(options.scenario), recorder.events, packageVersion()), ...known };
   const failure = weighNoCluster(ended, result.verdict);
-  if (failure) failure.message = showNodesIn(recorder.mask.maskMessage(failure.message), result.nodeNames);
+  if (failure) failure.message = showNodesIn(failure.message, result.nodeNames);
   // A full disk must not hide the verdict.
   const unwritten = await writeReports(directory, result, recorder.events, options.reproduce).then(
     () => null,
@@ -145,7 +146,7 @@ class Run implements RunState {
       this.started.abort();
       const explained = await explainFailedStart(this, thrown, this.cluster).catch(() => thrown);
       failure = explainByMachine(explained, this.recorder.events, this.clock.now());
-      failure.message = this.recorder.mask.maskMessage(failure.message);
+      failure.message = maskMessage(failure.message);
       const reason = abortReason(failure, this.recorder.events);
       this.record({
         kind: 'aborted',

@@ -1,6 +1,6 @@
 import { beforeEach, vi } from 'vitest';
 import { SIGNALS } from '../../../src/cli/interrupt.js';
-import { forgetSecrets } from '../../../src/core/secrets/known.js';
+import { forgetSecrets } from '../../../src/core/secrets/mask.js';
 
 // The secrets of one test must not be hidden in the next.
 beforeEach(forgetSecrets);

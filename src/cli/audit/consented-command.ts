@@ -1,14 +1,13 @@
 import { shellQuoted } from '../../core/shell.js';
 import { isSecret, parseConninfo } from '../../core/libpq/conninfo.js';
-import { hideInText, hideInUrl } from '../../core/secrets/input.js';
+import { maskPasswords } from '../../core/secrets/places.js';
 import { withNamedConsent } from '../options/ssh-options.js';
 
 const WITH_VALUE = /^(--(?:allow-faults-on|dsn|power-off|power-on|app|url))(?:=(.*))?$/s;
-/** Whether the value of an option has no secret. A power command always counts as one. */
+/** Whether the value of an option has no secret. A command always counts as one. */
 const IS_PLAIN: Readonly<Record<string, (value: string) => boolean>> = {
   '--dsn': (value) => !Object.keys(parseConninfo(value, '--dsn', 'DSN')).some(isSecret),
-  '--app': (value) => hideInText(value) === value,
-  '--url': (value) => hideInUrl(value) === value,
+  '--url': (value) => maskPasswords(value) === value,
 };
 
 /**

@@ -21,6 +21,9 @@ const WITH_RESUME = ['runs', 'baseline', 'maxRegression', 'saveBaseline', 'out',
   (name) => name !== 'dryRun',
 );
 
+/** On another machine, these give the commands and secrets that the directory lacks. */
+const WITH_ORIGINALS = ['arguments', 'app', 'url', 'appUrl', 'clients', 'set', 'config', 'stack'];
+
 const EXAMPLES = {
   'How long are writes down when the leader dies?': 'campaign leader-kill --runs 20',
   'Does my configuration always fail over within 45 s?': 'campaign leader-kill --config patroni.yml --rto 45s',
@@ -54,7 +57,9 @@ export function addCampaignCommands(cli: Command, act: Act): void {
       .addOption(outOption("where the campaign's directory is created"))
       .option('--seed <n>', 'seed of the first round; each later round adds 1', seedNumber),
   );
-  addResumeOption(campaign, 'continue a campaign, or repeat its undecided rounds', WITH_RESUME);
+  addResumeOption(campaign, 'continue a campaign, or repeat its undecided rounds', () =>
+    campaign.args.length > 0 ? [...WITH_RESUME, ...WITH_ORIGINALS] : WITH_RESUME,
+  );
   // On a compose project rounds take turns, with the settings that it has.
   addDrillOptions(addProjectOptions(addSpreadOptions(campaign), ['matrix']))
     .addOption(JSON_OPTION)

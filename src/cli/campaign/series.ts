@@ -26,7 +26,7 @@ export async function seriesCommand(
 ): Promise<CommandResult> {
   const series = await (options.resume === undefined
     ? beginSeries(names, options, request)
-    : resumeSeries(options.resume, options, request));
+    : resumeSeries(options.resume, options, request, names));
   announceLength(
     series.members.map(({ checked }) => checked),
     options,

@@ -2,7 +2,7 @@ import { restEndpoint } from '../../cluster/components/patroni/rest.js';
 import { clockFrom, followWallClock, newClockOrigin } from '../../core/clock.js';
 import { ExitCode, messageOf, UsageError, type ChaosError } from '../../core/errors.js';
 import type { HttpEndpoint } from '../../core/http.js';
-import { maskQueries } from '../../core/secrets/places.js';
+import { HIDDEN } from '../../core/secrets/hidden.js';
 import { shownPath } from '../../core/shown-path.js';
 import { sleep } from '../../core/wait.js';
 import { toTheSecond } from '../../commands/hatest/describe-answer.js';
@@ -97,7 +97,7 @@ function loginOf(logins: readonly HatestSettings[]): (node: StackNode) => Hatest
 /** Without passwords, and without the query of an HTTP URL. The query of a connection string has libpq's options. */
 function commandLine(): string {
   const words = process.argv.slice(2).map(withoutPassword);
-  return `patroni-chaos ${words.map((word) => (/https?:\/\//.test(word) ? maskQueries(word) : word)).join(' ')}`;
+  return `patroni-chaos ${words.map((word) => word.replace(/(?<=https?:\/\/[^?]*\?).+/, HIDDEN)).join(' ')}`;
 }
 
 type Known = Omit<WatchOptions, 'clock' | 'attempt' | 'fatal' | 'reported' | 'notReported' | 'note'>;

@@ -9,11 +9,12 @@ import type { Campaign, Cell } from './campaign.js';
 import { listClientNames } from './client-comparison.js';
 import { describeData } from './delta.js';
 import { settingLabel } from './matrix.js';
+import { sumCommands } from './command-sums.js';
 
 /** What a campaign has measured, and whether another one has measured the same. */
 export type Subject = Pick<
   Campaign,
-  'scenario' | 'topology' | 'load' | 'steps' | 'dataOptions' | 'routes' | 'clientNames'
+  'scenario' | 'topology' | 'load' | 'steps' | 'commandSums' | 'dataOptions' | 'routes' | 'clientNames'
 > & {
   cells: readonly Pick<Cell, 'name' | 'settings' | 'setup'>[];
 };
@@ -49,12 +50,19 @@ function listRouteDifferences(subject: Subject, cell: Subject['cells'][number], 
 /** The differences of the load and of the steps. */
 export function listScenarioDifferences(subject: Subject, other: Subject): string[] {
   const { load, steps } = scenarioSchema.shape;
-  // An earlier release stored them with their secrets.
-  const stepsOf = (one: Subject) => maskScenario({ steps: withDefaults(steps, one.steps) }).steps;
+  // An earlier release stored them with their commands. A step's line does not matter.
+  const stepsOf = (one: Subject): unknown =>
+    JSON.parse(JSON.stringify(maskScenario({ steps: withDefaults(steps, one.steps) }).steps), dropLine);
+  const [here, there] = [subject, other].map((one) => one.commandSums ?? sumCommands(one.steps));
   return [
     ...difference('load', withDefaults(load, subject.load), withDefaults(load, other.load)),
     ...difference('steps', stepsOf(subject), stepsOf(other)),
+    ...(here && there && here !== there ? ['steps: another command or statement there than here'] : []),
   ];
+}
+
+function dropLine(key: string, value: unknown): unknown {
+  return key === 'at' ? undefined : value;
 }
 
 /** All that another campaign measured otherwise: "topology: "consul" there, "haproxy" here". */

@@ -255,6 +255,8 @@ export const campaignSchema = z.object({
   /** The scenario's load and steps: campaigns are comparable only if these are equal. */
   load: z.record(z.string(), z.unknown()),
   steps: z.array(z.unknown()),
+  /** Tells whether the commands and the SQL of the steps have changed (command-sums.ts). */
+  commandSums: z.string().optional(),
   /** The lowered load of its baseline, with which its first round begins. */
   initialWritesPerSecond: z.int().positive().optional(),
   seed: z.int(),

@@ -35,8 +35,9 @@ import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-opti
 import { resolveChoices } from '../request/choices.js';
 import { addShorterTimers, COMPARE_FILES, suggestShorterTimers } from './shorter-timers.js';
 import { parseScenario } from '../../scenario/file/load.js';
-import { refuseMasked } from '../../scenario/file/refuse-masked.js';
-import { applySources, keepOriginals, readOriginals } from './originals.js';
+import { refuseMasked } from '../../scenario/file/stored.js';
+import { applySources, keepOriginals, readOriginals, restoreOriginalsFrom } from './originals.js';
+import type { Scenario } from '../../scenario/file/schema.js';
 
 export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'userStack'> {
   runs?: number | undefined;
@@ -97,7 +98,7 @@ export async function checkCampaign(
   const choices = { ...(await resolveChoices({ ...stack, userStack }, { log: options.log })), awaitsCluster: !isKnown };
   const found = await (options.resume === undefined
     ? begin(name, options, choices)
-    : resume(options.resume, options.runs, userStack));
+    : resume(options.resume, options.runs, userStack, name === undefined ? undefined : await loadToRun(await findScenario(name), choices)));
   const { campaign } = found;
   const baseline = isKnown ? await readBaseline(found, options.baseline) : null;
   // With the seeds of the baseline, each round has its fault at the same point of the HA loop as one there.
@@ -218,15 +219,16 @@ function refuseChosenTwice(dimensions: readonly Dimension[], choices: Choices): 
   throw new UsageError(message, { code: 'MATRIX_INVALID' });
 }
 
-/** Reads the campaign from its directory. Only --runs may be changed. */
+/** Reads the campaign from its directory. Only --runs may be changed. `given` has the values that the directory lacks. */
 async function resume(
   directory: string,
   runs: number | undefined,
   userStack: Choices['userStack'],
+  given: Scenario | undefined,
 ): Promise<PreparedParts> {
   const campaign = takeUp(await readCampaignDirectory(directory), runs, directory);
   const file = join(directory, 'scenario.yaml');
-  const originals = await readOriginals(campaign, directory);
+  const originals = await (given ? restoreOriginalsFrom(given, campaign, directory) : readOriginals(campaign, directory));
   const loaded = await parseScenario(originals.scenario, file);
   const { scenario } = loaded;
   const [begun, now] = [scenario.stack.project, userStack?.project];
@@ -236,9 +238,14 @@ async function resume(
   const dimensions = matrixFromText(campaign.matrix);
   if (runs !== undefined) refuseTooManyRounds(runs, dimensions);
   const cells = await planStored(applySources(campaign, originals.sources), scenario, file);
-  for (const cell of cells) refuseMasked({ ...loaded, scenario: cell.scenario });
+  const suggest = (what: string): string => `Give ${what} beside --resume.`;
+  for (const cell of cells) refuseMasked({ ...loaded, scenario: cell.scenario }, suggest);
   if (userStack) requireUnchanged(campaign, newCampaign(scenario, cells, { ...campaign, dimensions }));
-  return { campaign, cells, openStore: () => Promise.resolve(new CampaignStore(directory)) };
+  const openStore = (): Promise<CampaignStore> => {
+    if (given) keepOriginals(campaign, scenario, cells);
+    return Promise.resolve(new CampaignStore(directory));
+  };
+  return { campaign, cells, openStore };
 }
 
 /** @throws UsageError `RESUME` for a compose project that differs from the one that the campaign began on. */

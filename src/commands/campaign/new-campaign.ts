@@ -15,6 +15,7 @@ import { summarizeSetup } from './setup.js';
 import { isUndecided } from './undecided.js';
 import { maskScenario } from '../../scenario/file/mask.js';
 import { maskStack } from '../../cluster/topology/mask-stack.js';
+import { sumCommands } from './command-sums.js';
 
 /** A campaign before its first round. */
 export function newCampaign(
@@ -27,6 +28,7 @@ export function newCampaign(
   // The first configuration may be the one without a load.
   const background = cells.map((cell) => cell.scenario.stack.background).find(Boolean);
   const clientNames = clientsOf(scenario.clients).map(({ name }) => name);
+  const commandSums = sumCommands(original.steps);
   return {
     kind: 'campaign',
     schemaVersion: 1,
@@ -42,6 +44,7 @@ export function newCampaign(
     topology: project?.name ?? scenario.stack.topology,
     load: scenario.load,
     steps: scenario.steps,
+    ...(commandSums !== undefined && { commandSums }),
     seed,
     schedule: 'balanced',
     runs,

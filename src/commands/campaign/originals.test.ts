@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { forgetSecrets } from '../../core/secrets/known.js';
+import { forgetSecrets } from '../../core/secrets/mask.js';
 import { parseRequest } from '../request/request.js';
 import { analyse } from './analyse.js';
 import { checkCampaign } from './check-campaign.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { keepOriginal, readOriginal } from '../../core/secrets/originals.js';
 import { readUserText } from '../../core/user-text.js';
@@ -7,6 +7,12 @@ import { maskScenario } from '../../scenario/file/mask.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { Campaign } from './campaign.js';
 import type { PlannedCell } from './matrix.js';
+import { UsageError } from '../../core/errors.js';
+import { HIDDEN } from '../../core/secrets/hidden.js';
+import { sumCommands } from './command-sums.js';
+import { difference } from './baseline-subject.js';
+import { clientsOf } from '../../scenario/clients/schema.js';
+import { restoreFrom } from '../../scenario/file/stored.js';
 
 /** A campaign's scenario and the `source` of each cell, with their secrets. Its directory has only masked copies. */
 const originalsSchema = z.object({ scenario: z.string(), sources: z.array(z.string().nullable()) });
@@ -27,6 +33,31 @@ export async function readOriginals(campaign: Campaign, directory: string): Prom
   const kept = readOriginal(formatKey(campaign));
   if (kept !== undefined) return originalsSchema.parse(JSON.parse(kept));
   return { scenario: await readUserText(join(directory, 'scenario.yaml'), 'a scenario file'), sources: [] };
+}
+
+/**
+ * Takes the originals from the scenario that the user has given again, as on a machine that has not kept them.
+ * @throws UsageError `RESUME` if it is not the campaign's own
+ */
+export async function restoreOriginalsFrom(given: Scenario, campaign: Campaign, directory: string): Promise<Originals> {
+  const stored = await readUserText(join(directory, 'scenario.yaml'), 'a scenario file');
+  if (!stored.includes(HIDDEN))
+    throw new UsageError(`expected --resume without ${given.name}: the directory already says what to run`, {
+      code: 'RESUME',
+    });
+  const sums = sumCommands(given.steps);
+  const differs = [
+    ...difference('scenario', given.name, campaign.scenario),
+    ...(sums === (campaign.commandSums ?? sums) ? [] : ['steps: another command or statement there than here']),
+    ...difference('--set', given.userOptions?.set ?? [], campaign.userOptions?.set ?? []),
+    ...difference('clients', clientsOf(given.clients).map(({ name }) => name), campaign.clientNames ?? []),
+  ];
+  if (differs.length > 0)
+    throw new UsageError(`expected what the campaign in ${directory} began with:\n  ${differs.join('\n  ')}`, {
+      code: 'RESUME',
+    });
+  const restore = (text: string): string => stringify(restoreFrom(parse(text), given));
+  return { scenario: restore(stored), sources: campaign.cells.map(({ source }) => (source ? restore(source) : null)) };
 }
 
 /** Returns a copy of a campaign whose cells have these sources. It is for planning only, and must not be stored. */

@@ -96,11 +96,11 @@ function readSecrets(directory: string, masked: object): object {
   const names: string[] = [];
   mapTexts(masked, (path, text) => {
     if (text.includes(HIDDEN)) names.push(path.join('.'));
-    return text;
+    return undefined;
   });
   throw new UsageError(`expected the real value of ${names.join(', ')} in ${FILE}, got ${HIDDEN}`, {
     code: 'SECRET_MISSING',
-    hint: 'Secrets stay in the state directory. Resume as the same user on the same machine, or begin anew.',
+    hint: 'Commands, variables and secrets stay in the state directory. Resume as the same user on the same machine, or begin anew.',
   });
 }
 

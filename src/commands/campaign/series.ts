@@ -88,10 +88,10 @@ export async function beginSeries(
 }
 
 /** @throws as checkCampaign; UsageError `CAMPAIGN_INVALID` if the directory holds no series. */
-export async function resumeSeries(path: string, options: CampaignCommandOptions, request: Request): Promise<Series> {
+export async function resumeSeries(path: string, options: CampaignCommandOptions, request: Request, names: readonly string[] = []): Promise<Series> {
   const members: Series['members'] = [];
-  for (const directory of await listMembers(path)) {
-    const checked = await checkCampaign(undefined, { ...options, resume: directory }, request);
+  for (const [index, directory] of (await listMembers(path)).entries()) {
+    const checked = await checkCampaign(names[index], { ...options, resume: directory }, request);
     members.push({ directory, checked, result: analyse(checked.campaign) });
   }
   return { path: realpathSync(path), members };

@@ -20,7 +20,7 @@ import { shrinkFailure } from './shrink-failure.js';
 import type { ExploreRequest, ExploreStore } from './store.js';
 import { faultsIn, type Written } from './written.js';
 import type { SpreadOptions } from '../request/parts.js';
-import { maskScenario } from '../../scenario/file/mask.js';
+import { prepareToStore } from '../../scenario/file/stored.js';
 
 /** What a command is about: a search, or one failed run. */
 export type Subject = { series: Series; sample: Written } | { failure: FailedRun };
@@ -134,7 +134,7 @@ export class Exploration {
     const folder = `failures/${number}-${check}`;
     const [scenario, page] = [`${folder}/scenario.yaml`, `${folder}/bug-report.md`];
     const { result } = await readFailedRun(directory);
-    const text = renderScenario(maskScenario(smallest), { check, tally, result });
+    const text = renderScenario(prepareToStore(smallest), { check, tally, result });
     await store.write(scenario, text);
     await store.write(page, await renderBugReport({ directory, result, check, tally, text }));
     const command = commandOf(join(store.path, scenario), result.seed);

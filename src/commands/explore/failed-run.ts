@@ -1,18 +1,16 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { UsageError } from '../../core/errors.js';
-import { keepOriginal, readOriginal } from '../../core/secrets/originals.js';
+import { readOriginal } from '../../core/secrets/originals.js';
 import { readUserText } from '../../core/user-text.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { tellingCheck } from '../../verdict/checks/verdict.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
 import { asWritten, withoutDefaults, type Written } from './written.js';
-import type { Scenario } from '../../scenario/file/schema.js';
 import { parseScenario } from '../../scenario/file/load.js';
-import { maskScenario } from '../../scenario/file/mask.js';
-import { refuseMasked } from '../../scenario/file/refuse-masked.js';
+import { refuseMasked, restoreOriginals } from '../../scenario/file/stored.js';
 
 export interface FailedRun {
   directory: string;
@@ -38,8 +36,9 @@ export async function readFailedRun(directory: string): Promise<FailedRun> {
   const check = result.verdict === 'fail' ? tellingCheck('fail', result.checks)?.name : undefined;
   if (check === undefined) throw refusal(`its verdict is ${result.verdict}`, usual);
   const file = join(directory, 'scenario.yaml');
+  // Release 0.16 kept the whole scenario of a search's run.
   const text = readOriginal(realpathSync(directory)) ?? (await readUserText(file, 'a scenario file'));
-  const loaded = await parseScenario(text, file, { hasRun: true });
+  const loaded = await parseScenario(stringify(restoreOriginals(parse(text))), file, { hasRun: true });
   refuseMasked(loaded);
   const { scenario } = loaded;
   if (scenario.stack.project || (scenario.steps.length === 0 && result.faults.length > 0)) {
@@ -47,10 +46,4 @@ export async function readFailedRun(directory: string): Promise<FailedRun> {
     throw refusal('it was made on a cluster of yours, which shrinking would break dozens of times', hint);
   }
   return { directory, result, check, scenario: withoutDefaults(asWritten(scenario)) };
-}
-
-/** Keeps the secrets of a search's run, which shrinking it will need. @throws as keepOriginal */
-export function keepScenario(directory: string, scenario: Scenario): void {
-  const text = stringify(scenario);
-  if (text !== stringify(maskScenario(scenario))) keepOriginal(realpathSync(directory), text);
 }

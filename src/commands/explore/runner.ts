@@ -10,7 +10,6 @@ import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import type { Cell } from './coverage.js';
 import type { ExploreStore, RunRecord } from './store.js';
 import type { Written } from './written.js';
-import { keepScenario } from './failed-run.js';
 
 /** A run that a search or a shrinking asks for. */
 export interface Wanted {
@@ -69,11 +68,7 @@ export async function jobOf(wanted: Omit<Wanted, 'keeps'>, store: ExploreStore):
     seed,
     out: store.path,
     reproduce: commandOf(join(store.directoryOf(key), 'scenario.yaml'), seed),
-    createDirectory: () => {
-      const directory = store.createRun(key);
-      keepScenario(directory.path, scenario);
-      return directory;
-    },
+    createDirectory: () => store.createRun(key),
   };
 }
 

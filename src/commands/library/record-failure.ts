@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { append } from '../../core/output.js';
-import { Mask } from '../../core/secrets/mask.js';
 import type { TestError, TestFailed } from '../../history/test-failed.js';
 import type { RunOutcome } from './outcome.js';
 import { maskEvent } from '../../history/mask-event.js';
@@ -26,6 +25,6 @@ export async function recordFailure(
 /** Writes past the run's recorder, which is closed by now, or dies with its process. */
 export function appendFailure(directory: string, { id, t, errors }: Pick<TestFailed, 'id' | 't' | 'errors'>): void {
   const event: TestFailed = { id, kind: 'test-failed', t, unc: 0, src: 'test', errors };
-  maskEvent(event, new Mask());
+  maskEvent(event);
   append(join(directory, 'history.ndjson'), `${JSON.stringify(event)}\n`);
 }

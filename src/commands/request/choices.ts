@@ -14,6 +14,7 @@ import type { ReadOptions } from '../../deployment/input/read-config.js';
 import type { Provide } from '../../deployment/input/substitutes.js';
 import { loadTopology } from '../../cluster/topology/topology.js';
 import type { Input } from '../../deployment/input/input.js';
+import { hideInSet } from '../../scenario/file/mask.js';
 
 interface ResolveOptions extends Pick<ReadOptions, 'check'> {
   log?: ((line: string) => void) | undefined;
@@ -62,7 +63,7 @@ async function resolveGiven(
   const recorded = dimensions
     .filter((one) => !isWhole(one) || one.name === 'topology')
     .map(({ name, labels }) => `${settingLabel(name)}=${labels.join()}`)
-    .concat(further.map(formatSetPair));
+    .concat(further.map(formatSetPair).map(hideInSet));
   const userOptions: UserOptions = {
     ...choices.userOptions,
     ...(own?.isImported && { config: [...paths], ...(choices.profile !== undefined && { profile: choices.profile }) }),

@@ -1,19 +1,18 @@
-import { hideInText, hideInUrl, hideValue } from '../../core/secrets/input.js';
+import { rememberCommand, rememberVariable } from '../../core/secrets/commands.js';
+import { HIDDEN } from '../../core/secrets/hidden.js';
 import { mapTexts } from '../../core/secrets/map-texts.js';
+import { rememberSecret } from '../../core/secrets/mask.js';
+import { maskPasswords } from '../../core/secrets/places.js';
 import { hideInSet } from '../../scenario/file/mask.js';
 
-/** The options whose text may hold a secret, by their names in a request. */
-const HIDERS: Readonly<Record<string, (text: string) => string>> = {
-  app: hideInText,
-  appUrl: hideInUrl,
-  set: hideInSet,
-  matrix: hideInSet,
-};
-
-/** Returns a copy of a command's options with `[hidden]` for each secret. The process then knows these secrets. */
+/** Returns a copy of a command's options without commands, variables and secrets. The process then knows these. */
 export function maskOptions<Options extends object>(options: Options): Options {
-  return mapTexts(options, ([option = '', ...rest], text) => {
-    if (option !== 'extraVars') return HIDERS[option]?.(text);
-    return hideValue(rest.findLast((step) => typeof step === 'string') ?? '', text);
+  return mapTexts(options, ([option, ...rest], text) => {
+    if (option === 'set') return hideInSet(text);
+    if (option === 'appUrl') return maskPasswords(text, rememberSecret);
+    if (option === 'extraVars') return rememberVariable(rest.findLast((step) => typeof step === 'string') ?? '', text);
+    if (option !== 'app') return undefined;
+    rememberCommand(text);
+    return HIDDEN;
   });
 }

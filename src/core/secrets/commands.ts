@@ -1,61 +1,58 @@
 import { HIDDEN } from './hidden.js';
+import { rememberPrivate, rememberSecret } from './mask.js';
+import { isSecretName, isValue } from './places.js';
 
 /** A word of a shell command with its quotes, or the operators between two commands. */
 const TOKEN = /(?:[^\s'"\\;|&]+|\\.|'[^']*'?|"(?:[^"\\]|\\.)*"?)+|[;|&]+/gs;
-const QUOTING = /\\(.)|'([^']*)'?|"((?:[^"\\]|\\.)*)"?/gs;
-const ASSIGNMENT = /^[A-Za-z_]\w*=/;
+const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)/s;
 const PROGRAM = /^[\w./~+-]+$/;
-const OPTION = /^--[\w-]+$/;
-/** A shorter word occurs everywhere by chance. It counts only where a password stands, and is no port there. */
-const SHORTEST_ARGUMENT = 5;
-const PASSWORD =
-  /(?:\s-[pPwk] ?|(?:pass|pwd|secret|token|key)\w*[= ]|(?:-u |--user[= ]|\/\/)[^\s:]*:)['"]?(?!\d{1,3}\b)([^\s'"@;|&]+)/gi;
-/** A program may repeat a part of an argument: a URL's password, a variable's value, or the text around `%p`. */
-const BETWEEN_PARTS = /\b[a-z][a-z\d+]*:\/\/|(?:^|(?<=\s))(?:--)?[\w-]+=|%[a-z]\b|[\s'"`=:@;|&()<>,?{}]+/;
+/** A program may repeat a part of an argument: a URL's password, an option's value, or the text around `%p`. */
+const BETWEEN_PARTS = /\b[a-z][a-z\d+]*:\/\/|^(?:--)?[\w-]+=|^-[a-zA-Z]|%[a-z]\b|[\s'"`=:@;|&()<>,?{}]+/;
+
+/** The texts of the built-in scenarios. Any other command or statement is the user's. */
+export const ownTexts = new Set<string>();
 
 /** Returns a command with nothing but the name of its program. Any of its arguments and variables can be a password. */
-export function hideArguments(command: string, standIn = HIDDEN): string {
+export function hideArguments(command: string): string {
   const words = command.match(TOKEN) ?? [];
   const index = words.findIndex((word) => !ASSIGNMENT.test(word) && word !== HIDDEN);
   const program = words[index] ?? '';
-  if (!PROGRAM.test(program)) return words.length === 0 ? command : standIn;
-  return [index > 0 && standIn, program, index < words.length - 1 && standIn].filter(Boolean).join(' ');
+  if (!PROGRAM.test(program)) return words.length === 0 ? command : HIDDEN;
+  return [index > 0 && HIDDEN, program, index < words.length - 1 && HIDDEN].filter(Boolean).join(' ');
 }
 
 /** Returns the arguments and the variables' values of a shell command, both whole and in their parts. */
 export function listArguments(command: string): string[] {
-  const found: string[] = [];
-  let hasProgram = false;
-  for (const token of command.match(TOKEN) ?? []) {
-    if (/^[;|&]/.test(token)) hasProgram = false;
-    else if (!hasProgram && PROGRAM.test(token)) hasProgram = true;
-    else found.push(...listParts(unquote(token)));
+  const words = (command.match(TOKEN) ?? []).map((word) => word.replaceAll(/["'\\]/g, ''));
+  return words.flatMap((word, index) => {
+    const before = words[index - 1] ?? ';';
+    const isProgram = PROGRAM.test(word) && (/^[;|&]/.test(before) || ASSIGNMENT.test(before));
+    if (isProgram || /^(?:--[\w-]+|-\w)$/.test(word)) return [];
+    // A webhook has its secret at the end of its path.
+    const parts = [word, ...word.split(BETWEEN_PARTS), /:\/\/.*\/([^/]+)$/.exec(word)?.[1] ?? ''];
+    return parts.filter((part) => part.length > 4 || (/^-[pP]$/.test(before) && /[a-z]/i.test(part)));
+  });
+}
+
+/** Remembers what a program could repeat of a user's command: its lines, its variables and its passwords. */
+export function rememberCommand(command: string): void {
+  if (/\s/.test(command.trim())) rememberPrivate(command);
+  for (const word of command.match(TOKEN) ?? []) {
+    const [, name = '', value] = ASSIGNMENT.exec(word.replace(/^(["'])(.*)\1$/s, '$2')) ?? [];
+    if (value !== undefined) rememberVariable(name, value.replace(/^(["'])(.*)\1$/s, '$2'));
   }
-  const passwords = [...command.matchAll(PASSWORD)].map(([, password = '']) => password);
-  return [
-    ...found.filter((part) => part.length >= SHORTEST_ARGUMENT),
-    ...passwords.filter((one) => /\w/.test(one) && !/^[%-]/.test(one)),
-  ];
+  for (const [name] of command.matchAll(/(?<=\$\{?)[A-Za-z_]\w*/g))
+    if (!/^(?:HOME|PWD|PATH|USER|TMPDIR)$/.test(name)) rememberVariable(name, process.env[name] ?? '');
 }
 
-function unquote(word: string): string {
-  return word.replace(
-    QUOTING,
-    (_all, escaped?: string, single?: string, double?: string) =>
-      escaped ?? single ?? (double ?? '').replaceAll(/\\(["\\$`])/g, '$1'),
-  );
+/** Remembers the value of a variable or a header. Returns the text that stands for it. */
+export function rememberVariable(name: string, value: string): string {
+  if (!isValue(value)) return value;
+  return isSecretName(name) ? rememberSecret(value) : rememberPrivate(value);
 }
 
-function listParts(argument: string): string[] {
-  const value = argument.replace(/^[\w-]+=/, '');
-  const parts = [value, value.slice(value.indexOf(':') + 1), ...argument.split(BETWEEN_PARTS)];
-  // As in `-pSECRET`.
-  const attached = parts.flatMap((part) => /^-\w(.+)/s.exec(part)?.[1] ?? []);
-  // A webhook has its secret in its path. Plain words there are only directories.
-  const segments = parts
-    .flatMap((part) => part.split('/'))
-    .filter((segment) => /^(?=.*[A-Z\d])[\w.~+-]{6,}$/.test(segment));
-  return [...parts, ...attached, ...segments]
-    .map((part) => part.replace(/^\/\/|\/$/g, ''))
-    .filter((part) => !OPTION.test(part));
+/** A command that runs on this machine can repeat any variable of ours. */
+export function rememberEnvironment(variables: Readonly<Record<string, string | undefined>>): void {
+  for (const [name, value = ''] of Object.entries(variables))
+    if (isSecretName(name) && !/^(?:OLD)?PWD$/.test(name) && value.length > 3) rememberVariable(name, value);
 }

@@ -1,23 +1,25 @@
-import { hideKnown } from './known.js';
-
 export type TextPath = readonly (string | number)[];
 
 /**
- * Returns a copy of plain data with what `hide` makes of each text and number. Where that returns undefined, only the
- * known secrets are hidden. Instances of classes, such as durations, stay as they are.
+ * Returns a copy of plain data with what `map` makes of each text and number. Where that returns undefined, the value
+ * stays. So do instances of classes, such as durations.
  */
-export function mapTexts<Data>(data: Data, hide: (path: TextPath, text: string) => string | undefined): Data {
-  const first = mapLeaves(data, [], (path, text) => hide(path, text) ?? text);
-  // A text may repeat a secret that only a later one has announced.
-  return mapLeaves(first, [], (_path, text) => hideKnown(text)) as Data;
+export function mapTexts<Data>(
+  data: Data,
+  map: (path: TextPath, text: string) => string | number | undefined,
+  path: TextPath = [],
+): Data {
+  if (typeof data === 'string' || typeof data === 'number') {
+    const mapped = map(path, String(data)) ?? data;
+    return (mapped === String(data) ? data : mapped) as Data;
+  }
+  if (Array.isArray(data)) return data.map((item: unknown, index) => mapTexts(item, map, [...path, index])) as Data;
+  if (typeof data !== 'object' || data === null || Object.getPrototypeOf(data) !== Object.prototype) return data;
+  const entries = Object.entries(data).map(([key, inner]): unknown[] => [key, mapTexts(inner, map, [...path, key])]);
+  return Object.fromEntries(entries) as Data;
 }
 
-function mapLeaves(value: unknown, path: TextPath, map: (path: TextPath, text: string) => string): unknown {
-  if (typeof value === 'string' || typeof value === 'number') {
-    const mapped = map(path, String(value));
-    return mapped === String(value) ? value : mapped;
-  }
-  if (Array.isArray(value)) return value.map((item, index) => mapLeaves(item, [...path, index], map));
-  if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, mapLeaves(inner, [...path, key], map)]));
+/** The value at a path; undefined if there is none. */
+export function readAt(data: unknown, path: TextPath): unknown {
+  return path.reduce<unknown>((value, step) => (value instanceof Object ? Reflect.get(value, step) : undefined), data);
 }

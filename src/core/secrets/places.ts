@@ -1,65 +1,60 @@
-import { hideArguments } from './commands.js';
 import { HIDDEN } from './hidden.js';
 
-/** The places in a text where a secret can stand, whatever its value is. */
+/** Where a text says that it has a password: in a login, or in a field that is named as one. */
 
-const URL_LOGIN = /(:\/\/[^\s:/@]*:)\S*@|(:\/\/)[^\s:/@]{20,}@/g;
-/** Up to the end of the URL. The punctuation after it belongs to the sentence. */
-const URL_QUERY =
-  /(:\/\/[^\s?"]*\?|(?<=^|[\s"'])\/[^\s?"']*\?(?!lag=\d+[kKMGT]?B?(?:[\s"'`;,)]|$))(?=[\w.%-]+=))(?:[^\s"]*[^\s"'`,.:;)>])/g;
+/** The last word of a name decides, so `token_ttl` and `password_file` are no secrets. */
+const SECRET_NAME =
+  /(?:pass(?:word|wd|phrase)|secret|token|authorization|cookie|credentials?|signature|(?:^|[._-])(?:pass|pwd?|pin|sig|jwt|basic_?auth\w*)|(?:api|secret|access|private|signing|encryption|license|master|auth)[._-]?key(?:_base)?)\d*$/i;
+/** Patroni, etcd and SQL have keys too. Only a variable or the query of a URL means a password by that word. */
+const KEY_VARIABLE = /^[A-Z\d_]+_KEY$|^[?&](?:key|code)$/;
+const NO_VALUE = /^(?:true|false|on|off|yes|no|null|none|undefined|\W*|(?:\w+ )?\$\{\w+\}|\$[A-Z_]+|\$\(.*|\{id\})$/is;
 
-/** What PostgreSQL, pgaudit and auto_explain put before a statement or its values. */
-const BEFORE_SQL =
-  /(\b(?:statement|STATEMENT|QUERY|CONTEXT|AUDIT|[Pp]arameters|Query Text|process was running|(?:execute|parse|(?<!could not )bind) [^:]{1,80}): |"(?:statement|internal_query|context)":|\bLINE \d+: |Failing row contains |\bKey \([^=]*\)=).*/s;
-/** The name of a setting, a variable or a field whose value is a secret. */
-export const SECRET_NAME = /pass(?:word|wd|phrase)|[_-]pass\b|secret|token|_key/i;
-/** `password=x`, `"password": "x"`, `PASSWORD 'x'`; not "password authentication failed". */
-const BEFORE_SECRET = new RegExp(
-  String.raw`((?:${SECRET_NAME.source})\w{0,40}["']?\s*(?:[=:]|(?=(?:E|U&)?['$]))).*`,
-  'is',
-);
-/** `--password x`, `-px` and `-u name:x`. */
-const AFTER_OPTION =
-  /((?:^|\s)(?:--[\w-]*(?:pass|secret|token)[\w-]*\s+|-[pP] ?|(?:-u|--user) ?[^\s:]*:))(?:'[^']*'|"[^"]*"|\S)+/g;
-/** Patroni logs the values of a parameter that it changes or drops, and libpq the part of a value that does not parse. */
-const BEFORE_VALUE =
-  /(Changed \S+ from (?!'?(?:\d+[a-zA-Z]{0,3}|on|off)'? to )|unexpected parameter=\S+ value=|changed from (?=\{)|_(?:command|conninfo)": (?=")|connection string syntax: |near token ).*/s;
+const QUOTED = String.raw`'(?:[^']|'')+'?|"(?:[^"\\]|\\.)+"?|\\"(?:(?!\\").)+(?:\\")?`;
+/** It ends before the punctuation of its sentence, and before the quote that encloses the field. */
+const BARE = String.raw`(?!["']{2})(?:\\ |\S)+?(?=[,;:)}]*(?:\s|$)|["'][,;)}\]\s]|["']$|,")`;
+const VALUE = `(?<value>${QUOTED}|${BARE})`;
+/** Spares the search for a value after most names, which would take quadratic time in a long line. */
+const MAY_NAME = String.raw`(?![\w.-])(?<=(?i:pass|pw|pin|sig|jwt|secret|token|auth|cookie|credential|key)\w{0,12})`;
+const SCHEME = '(?:(?:Bearer|Basic|Token|Digest) +)?';
 
-/** Where PostgreSQL, Patroni, sudo and a shell's trace quote a command. The second group is that command. */
-const QUOTED_COMMANDS = [
-  /(^\++ |command was: |bootstrap script: |fetch the missing wal: |Trying to archive \S+: |\bCOMMAND=)(.*)/s,
-  /((?:command|program) ")(.*(?=")|.*)/s,
-  /((?:script|calling|execute) `)(.*(?=`)|.*)/s,
-  /(post_init script |^callback |using method \S+: )(.*)(?= failed$| returned non-zero| exited with)/s,
-];
-/** Patroni logs some commands as lists of Python. */
-const LISTED_COMMAND = /((?:execute|Terminating|Killed|calling:) \[|call\(\[)(['"].*)\]/s;
+/** A place with the group `name` counts only if that is the name of a secret. */
+const PLACES = [
+  String.raw`:\/\/[^\s:/@]*:(?!\d+[/?#])(?<value>[^\s"]{1,300})@`,
+  String.raw`\bhttps?:\/\/(?<value>[^\s:/@"]+)@`,
+  String.raw`(?<![\w.:/-])(?!mailto:)[\w.-]+:(?!\/\/)(?<value>[^\s"']{1,300})@(?!sha256:)[\w([]`,
+  // A line of .pgpass.
+  String.raw`(?<![^\s"'])[^\s:"']+:(?:\d{4,5}|\*):[\w*-]+:[\w*-]+:(?<value>[^\s"']+)`,
+  String.raw`(?<!\S)(?:-u|--user)[ =]?['"]?[^\s:'"\d][^\s:'"]*:(?<value>[^\s'"]+)`,
+  String.raw`\bBearer +(?!token\b)(?<value>[\w.~+/=-]+)`,
+  String.raw`\b(?:PASSWORD|password) +E?(?<value>'(?:[^']|'')+'|(?<tag>\$\w*\$).+?\k<tag>)`,
+  String.raw`(?<name>[?&][\w.-]+)=(?<value>[^\s&#"']*[^\s&#"',.:;)])`,
+  String.raw`(?<!\S)(?<name>--[\w-]+)${MAY_NAME} +(?=(?!-)${VALUE})`,
+  String.raw`<(?<name>[\w.-]+)>(?<value>[^<]+)<\/`,
+  String.raw`(?<![\w.?&/-])(?<name>[\w.-]+)${MAY_NAME}\\?["']?\]? *(?:=>?|:(?!:|\/\/)) *${SCHEME}(?=${VALUE})`,
+].map((source) => new RegExp(source, 'gd'));
 
-/** Hides the password and the query of each URL. */
-export function maskUrls(text: string): string {
-  return maskQueries(text.includes('@') ? text.replace(URL_LOGIN, `$1$2${HIDDEN}@`) : text);
+export function isSecretName(name: string): boolean {
+  return SECRET_NAME.test(name.replace(/^[?&]/, '').replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_')) || KEY_VARIABLE.test(name);
 }
 
-/** Hides the query of each URL, and of each path of a request, but for the lag limit of a health check. */
-export function maskQueries(text: string): string {
-  return text.includes('?') ? text.replace(URL_QUERY, `$1${HIDDEN}`) : text;
+/** A switch, an empty text and a reference to a variable are no secrets, whatever their name is. */
+export function isValue(text: string): boolean {
+  return !NO_VALUE.test(text) && !text.startsWith(HIDDEN);
 }
 
-/** Hides what a program's message quotes of commands, statements, URLs, and settings that are named like a secret. */
-export function maskPlaces(message: string): string {
-  const withoutArguments = QUOTED_COMMANDS.reduce(
-    (text, place) => text.replace(place, (_all, before: string, command: string) => before + hideArguments(command)),
-    message.replace(LISTED_COMMAND, (_all, before: string, list: string) => `${before}${hideListedArguments(list)}]`),
-  );
-  return maskUrls(withoutArguments)
-    .replace(BEFORE_SQL, `$1${HIDDEN}`)
-    .replace(BEFORE_VALUE, `$1${HIDDEN}`)
-    .replace(BEFORE_SECRET, `$1${HIDDEN}`)
-    .replace(AFTER_OPTION, `$1${HIDDEN}`);
-}
-
-function hideListedArguments(list: string): string {
-  const [, program, rest] = /^'([\w./~+-]+)('$)?/.exec(list.replace(/^'\w+=.*/s, '')) ?? [];
-  if (program === undefined) return HIDDEN;
-  return rest === undefined ? `'${program}', ${HIDDEN}` : list;
+/** Replaces each password of a text, without its quotes. `onFound` gets each one. */
+export function maskPasswords(text: string, onFound?: (password: string) => void): string {
+  return PLACES.reduce((rest, place) => {
+    let [masked, from] = ['', 0];
+    for (const { groups: { name, value = '', tag } = {}, indices } of rest.matchAll(place)) {
+      const quote = tag ?? /^(?:'|\\?")/.exec(value)?.[0] ?? '';
+      const password = value.slice(quote.length, quote !== '' && value.endsWith(quote) ? -quote.length : undefined);
+      const start = (indices?.groups?.['value']?.[0] ?? 0) + quote.length;
+      if (start < from || (name !== undefined && !isSecretName(name)) || !isValue(password)) continue;
+      onFound?.(password);
+      masked += rest.slice(from, start) + HIDDEN;
+      from = start + password.length;
+    }
+    return masked + rest.slice(from);
+  }, text);
 }

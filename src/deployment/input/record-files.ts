@@ -4,7 +4,7 @@ import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import type { SourceLine } from '../../cluster/source/origin.js';
 import { locateLine, splitLines, type Launch, type SourceFile } from '../../cluster/source/source.js';
 import { isMapping } from '../../cluster/topology/pass-through-settings.js';
-import { isSecretName, isSuspect, isValue } from '../../core/secrets/suspects.js';
+import { isValue } from '../../core/secrets/places.js';
 import { shownPath } from '../../core/shown-path.js';
 import { OMITTED, type RecordedFile, type RecordedLine } from '../../scenario/file/configuration-record.js';
 import type { Input } from './input.js';
@@ -16,8 +16,10 @@ interface Written extends SourceLine {
 }
 
 const WORD = /[^\s=,]+/g;
-const KEYWORD = /^\[?[A-Za-z][\w.-]*\]?$/;
+const KEYWORD = /^\[?[a-z][a-z_.-]*(?:\d{1,2}[a-z_.-]*)?\]?$|^[A-Z][A-Z_]*$|^(?:[A-Z][a-z]+)+$/;
 const QUANTITY = /^-?\d{1,6}(?:\.\d+)?(?:[um]?s|min|[mhd]|[kKMGT]B?|B)?$/;
+/** Nothing after such a word is kept, or goes into a line's sum. */
+const MAY_BE_SECRET = /pass|pwd|secret|token|key|auth|cookie|credential|sign|salt|pin\b/i;
 /** Even a number may be a secret after these. */
 const TAKES_ANYTHING = /command|cmd|script|callback|notify|exec|bootstrap$|env$|hdr|header|send|body|set-var|tags\./i;
 
@@ -90,7 +92,7 @@ function recordLine({ path, line, name, text }: Written, known: ReadonlySet<stri
   const words = cutSecret(text.replaceAll(/\s+/g, ' ').trim(), name);
   const isOpen = TAKES_ANYTHING.test(name ?? words);
   const shown = words.replaceAll(WORD, (word, offset: number) => {
-    const isKeyword = name === undefined && offset === 0 && KEYWORD.test(word) && !isSuspect(word);
+    const isKeyword = name === undefined && offset === 0 && KEYWORD.test(word);
     const isSwitch = /^(?:true|false|on|off|yes|no|null|[{}])$/i.test(word);
     return isKeyword || isSwitch || known.has(word) || (!isOpen && QUANTITY.test(word)) ? word : OMITTED;
   });
@@ -100,8 +102,8 @@ function recordLine({ path, line, name, text }: Written, known: ReadonlySet<stri
 
 /** Omits all that follows the name of a secret. */
 function cutSecret(text: string, name = ''): string {
-  if (name.split('.').some(isSecretName) && isValue(text)) return OMITTED;
-  const named = [...text.matchAll(WORD)].find(([word]) => isSecretName(word));
+  if (MAY_BE_SECRET.test(name) && isValue(text)) return OMITTED;
+  const named = [...text.matchAll(WORD)].find(([word]) => MAY_BE_SECRET.test(word));
   if (!named) return text;
   // The word may be the secret itself, as in a URL with a login.
   const kept = named.index === 0 && name === '' && KEYWORD.test(named[0]) ? `${named[0]} ` : text.slice(0, named.index);

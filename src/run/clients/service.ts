@@ -16,7 +16,7 @@ import {
   takeId,
   type Answer,
 } from '../../scenario/clients/service/request.js';
-import { createMask, type Mask } from '../../scenario/clients/service/secrets.js';
+import { rememberServiceSecrets } from '../../scenario/clients/service/secrets.js';
 import type { TimedRequest } from '../../verdict/measure/outage/find-outages.js';
 import { PROOF_REQUESTS, THROTTLED } from '../../verdict/measure/outage/recovery.js';
 import { oneLine } from '../../verdict/report/terminal/text.js';
@@ -29,6 +29,9 @@ import { describeOtherDatabase } from './other-database.js';
 import type { ClientProgram, ProgramListener } from './program.js';
 import { startService } from './start-service.js';
 import { readStoredIds, StoredRows, type StoredIds } from './stored-rows.js';
+import { maskOutput, rememberSecret } from '../../core/secrets/mask.js';
+import { maskPasswords } from '../../core/secrets/places.js';
+import { cutServerMessage } from '../../core/secrets/server-messages.js';
 
 const REQUEST_TIMEOUT_MS = 30_000;
 const POLL_MS = 200;
@@ -44,7 +47,6 @@ export class Service implements ClientProgram {
   private readonly pending = new Map<Promise<void>, number>();
   private readonly rows: StoredRows;
   private readonly requests = new AbortController();
-  private mask: Mask = String;
   private members: Targets['direct'] = {};
   private started: StartedService | undefined;
   private timer: NodeJS.Timeout | undefined;
@@ -78,7 +80,7 @@ export class Service implements ClientProgram {
     const { client } = this;
     const runsOn = client.image === undefined ? 'machine' : 'container';
     const service = {
-      request: `${chooseMethod(client)} ${client.url}`,
+      request: `${chooseMethod(client)} ${maskPasswords(client.url ?? '')}`,
       checksData: client.stored !== undefined,
       proofRequests: PROOF_REQUESTS,
       isCached: client.cached,
@@ -104,10 +106,11 @@ export class Service implements ClientProgram {
     const { hosts } = endpointsOf(route).write;
     this.databasePort = hosts[0]?.port;
     this.hasHostList = hosts.length > 1;
-    this.mask = createMask(client, { ...process.env, PGPASSWORD: stack.cluster.credentials.app });
+    rememberServiceSecrets(client, process.env);
+    rememberSecret(stack.cluster.credentials.app);
     run.cleanup.add('the log of a service', () => this.writeLog());
     const use = client.stored === undefined && !client.cached ? await this.watchDatabaseUse(stack) : undefined;
-    const createOutput = (): ReturnType<ServiceLog['createWriter']> => log.createWriter(this.mask);
+    const createOutput = (): ReturnType<ServiceLog['createWriter']> => log.createWriter();
     this.started = await startService(run, { service: client, stack, route, createOutput });
     run.cleanup.add('the requests to a service', () => {
       this.isOver = true;
@@ -248,7 +251,7 @@ export class Service implements ClientProgram {
       leader ? [leader] : Object.values(this.members),
       ids,
     );
-    return message === undefined ? found : { message: this.mask(message) };
+    return message === undefined ? found : { message: maskOutput(cutServerMessage('ERROR', message, true)) };
   }
 
   private get intervalMs(): number {
@@ -284,14 +287,13 @@ export class Service implements ClientProgram {
   }
 
   private async send(id: number): Promise<Answer> {
-    const { client, mask } = this;
+    const { client } = this;
     const answer = await sendRequest(buildRequest(client, process.env, id), {
       via: this.started?.via,
       status: client.status,
       answer: client.answer,
       timeoutMs: client.timeout?.ms ?? REQUEST_TIMEOUT_MS,
       signals: [this.requests.signal, this.run.signal],
-      mask,
     });
     if (answer.outcome !== 'rejected') this.deliveredCount++;
     if (answer.outcome === 'ok') this.lastAcknowledgedId = id;

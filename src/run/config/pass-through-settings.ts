@@ -9,8 +9,7 @@ import type { PassThroughSettings } from '../../cluster/components/settings.js';
 import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { Session, type SessionTarget } from '../../scenario/workload/session.js';
 import { isSameValue, type ServerParameter } from '../../cluster/components/patroni/postgres-value.js';
-import { maskStack } from '../../cluster/topology/mask-stack.js';
-import { hideInParameter } from '../../cluster/components/patroni/written-secrets.js';
+import { hideInSetting, maskStack } from '../../cluster/topology/mask-stack.js';
 
 const PARAMETERS = `SELECT wanted.name AS name, s.setting, s.unit, s.vartype, s.pending_restart AS pending,
     current_setting(wanted.name, true) AS shown
@@ -114,7 +113,7 @@ export async function parametersInForce(
  * secret gets a digest, so that the judge sees the difference.
  */
 export function valueInForce(row: Row, wanted: string | number | boolean): string {
-  if (isInForce(row, wanted)) return hideInParameter(row.name, String(wanted));
+  if (isInForce(row, wanted)) return hideInSetting(['parameters', row.name], String(wanted));
   const shown = row.shown ?? '';
   return maskParameter(row.name, shown).replaceAll(HIDDEN, digestSecret(shown));
 }

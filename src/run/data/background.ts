@@ -7,7 +7,6 @@ import { timeout } from '../../core/timeouts.js';
 import { readProgramText } from '../../core/user-text.js';
 import { sleep, waitFor, type Seen } from '../../core/wait.js';
 import { openOutput, type OutputStream } from '../../core/output.js';
-import { maskPrinted } from '../../core/secrets/printed.js';
 import { parseScript } from '../../scenario/file/data.js';
 import type { Background } from '../../cluster/topology/add-ons/data.js';
 import { stamp, type RunState } from '../run-state.js';
@@ -15,6 +14,8 @@ import { requireDocker } from '../../infra/remote/docker.js';
 import { startClientContainer, type ClientContainer } from './client-container.js';
 import { scaleOf } from './load-data.js';
 import { lineWriter } from '../../scenario/clients/output.js';
+import { maskOutput } from '../../core/secrets/mask.js';
+import { cutClientMessages } from '../../core/secrets/server-messages.js';
 
 /** pgbench ends with its input, so also when the harness is killed. Debian keeps it off the PATH. */
 const PGBENCH = `for bin in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin; do PATH=$PATH:$bin; done
@@ -114,7 +115,7 @@ export class BackgroundLoad {
     let output = '';
     let errorMs = Infinity;
     const hasMoved = (): boolean => (this.writerSince(0) ?? node) !== node;
-    const lines = lineWriter((line) => log.write(`${maskPrinted(line)}\n`));
+    const lines = lineWriter((line) => log.write(`${maskOutput(cutClientMessages(line))}\n`));
     const onOutput = (text: string, from: string): void => {
       lines.write(text);
       if (from !== 'stderr') return;

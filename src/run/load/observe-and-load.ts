@@ -34,7 +34,7 @@ const WRITERS_APART = 1000;
 export async function observeAndLoad(run: RunState, stack: ReadyStack) {
   const { scenario, seed, settings } = run.options;
   const { cluster, journal, targets, remotes } = stack;
-  const { record, mask } = run.recorder;
+  const { record } = run.recorder;
   await learnSecrets(run, stack);
   const clocks = await Promise.all(
     cluster.nodes.map(async ({ name, ref }) => [name, await remotes.remoteOf(ref).clock()] as const),
@@ -52,7 +52,6 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     reportAccepted: (report: AcceptedConnections) => workload?.reportAccepted(report),
     routes: scenario.stack.routes,
     hasService: hasService(scenario.clients),
-    mask,
   };
   let workload: Workload | null = null;
   watchRemovals(run);

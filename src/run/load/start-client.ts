@@ -10,7 +10,7 @@ import type { ClusterRoute } from '../../cluster/components/routers.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { write } from '../../core/output.js';
 import { createRemovalError } from '../../core/removal.js';
-import { maskPrinted } from '../../core/secrets/printed.js';
+import { maskOutput } from '../../core/secrets/mask.js';
 import {
   CLIENT_ROLE,
   newRunOwner,
@@ -48,7 +48,7 @@ export async function startClient(run: RunState, container: ClientContainer, pla
   const load = { route: route.route, writer, sql, origin: run.origin, limits: makePatient(scenario) };
   const log = run.directory.file(`logs/client-${client.name}.log`);
   run.cleanup.add('the log of a client', () =>
-    write(log, container.log.map((line) => `${maskPrinted(line)}\n`).join('')),
+    write(log, container.log.map((line) => `${maskOutput(line)}\n`).join('')),
   );
   const { runId, namespace } = await joinNetwork(run, cluster);
   await container.start(engine.docker, {

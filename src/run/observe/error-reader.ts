@@ -1,7 +1,7 @@
 import type { LogError } from '../../history/log-error.js';
 import { OF_TRACE, parseLogEntry, type LogEntry } from './log-entry.js';
 import { tagOf } from './log-tags.js';
-import { formatMessage } from './quoted-text.js';
+import { formatMessage } from './format-message.js';
 
 export type LogPosition = Pick<LogError, 't' | 'unc' | 'src' | 'node' | 'lineNumber' | 'source'>;
 export type ReadError = Omit<LogError, 'id' | 'kind' | 'count'>;
@@ -62,7 +62,6 @@ export class ErrorReader {
 
   constructor(
     private readonly onError: (error: ReadError) => void,
-    private readonly members: readonly string[] = [],
   ) {}
 
   read(whole: string, at: LogPosition): void {
@@ -149,7 +148,7 @@ export class ErrorReader {
     if (NOISE.some((pattern) => pattern.test(parts.join(': ')))) return;
     const message = parts
       .filter(Boolean)
-      .map((part) => formatMessage(part, this.members))
+      .map(formatMessage)
       .join(': ');
     const tag = tagOf(message);
     if (message !== '') this.onError({ ...at, program, message, ...(tag && { tag }), ...(isWarning && { isWarning }) });

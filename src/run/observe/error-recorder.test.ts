@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Mask } from '../../core/secrets/mask.js';
 import type { LogError } from '../../history/log-error.js';
 import { LogMask } from './mask-log.js';
 import { maskEvent } from '../../history/mask-event.js';
@@ -18,12 +17,11 @@ const trace = (file: string, exception: string): string[] => [
 
 function record(lines: readonly string[]): LogError[] {
   const events: LogError[] = [];
-  const mask = new Mask();
   const recorder = new ErrorRecorder((event) => {
-    maskEvent(event as LogError, mask);
+    maskEvent(event as LogError);
     events.push(event as LogError);
   });
-  const log = new LogMask({ isDatabase: true, members: [], mask });
+  const log = new LogMask(true);
   for (const [index, line] of lines.entries())
     recorder.read(log.maskLine(line), { t: 10 * index, unc: 0, src: 'log:db2', node: 'db2', lineNumber: index + 1 });
   recorder.flush();

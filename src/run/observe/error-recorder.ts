@@ -14,11 +14,10 @@ export class ErrorRecorder {
 
   constructor(
     private readonly record: RecordEvent,
-    private readonly members: readonly string[] = [],
   ) {}
 
   read(line: string, at: LogPosition): void {
-    const reader = this.readers.get(at.source) ?? new ErrorReader((error) => this.count(error), this.members);
+    const reader = this.readers.get(at.source) ?? new ErrorReader((error) => this.count(error));
     this.readers.set(at.source, reader);
     reader.read(line, at);
   }

@@ -5,26 +5,27 @@ import { singleSteps } from '../../scenario/file/steps.js';
 import { openSuperuserSession } from '../load/superuser-session.js';
 import type { ReadyStack } from '../parts/part.js';
 import type { RunState } from '../run-state.js';
+import { keepNames, rememberSecret } from '../../core/secrets/mask.js';
 
 /** The files also have what is overridden or waits for a restart, and an archive_command that is switched off. */
 const COMMANDS = `SELECT name, setting FROM pg_settings WHERE name LIKE '%command' AND setting <> '(disabled)'
   UNION SELECT name, setting FROM pg_file_settings WHERE name ILIKE '%command'`;
 
 /**
- * Tells the run's mask the secrets of a user's cluster: those of Patroni's files, the DCS, PostgreSQL's own files and the
+ * Remembers the secrets of a user's cluster: those of Patroni's files, the DCS, PostgreSQL's own files and the
  * scenario's `configure` steps. A member that does not answer leaves its secrets to the masking by place.
  */
-export async function learnSecrets({ options, recorder }: RunState, stack: ReadyStack): Promise<void> {
+export async function learnSecrets({ options }: RunState, stack: ReadyStack): Promise<void> {
   const { project, scenario } = options;
   const { nodes, scope, credentials } = stack.cluster;
-  recorder.mask.keepNames([scope, ...nodes.flatMap(({ name, ip }) => [name, ip])]);
-  recorder.mask.addSecrets([credentials.superuser, credentials.app]);
+  keepNames([scope, ...nodes.flatMap(({ name, ip }) => [name, ip])]);
+  for (const password of [credentials.superuser, credentials.app]) rememberSecret(password);
   if (!project) return;
   const reads = patroniNodes(stack.cluster).flatMap((node) => [rawPatroniConfig(node), readCommands(stack, node.name)]);
   const read = (await Promise.allSettled(reads)).map((one) => one.status === 'fulfilled' && one.value);
   const patches = singleSteps(scenario.steps).map(({ step }) => 'configure' in step && step.configure);
   const configs = [...(project.patroniConfigs ?? []), ...read, ...patches];
-  recorder.mask.addSecrets(configs.flatMap(listSecrets));
+  configs.flatMap(listSecrets).forEach(rememberSecret);
 }
 
 async function readCommands({ targets }: ReadyStack, node: string): Promise<object[]> {

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Clock, ClockOffset } from '../../core/clock.js';
 import { messageOf } from '../../core/errors.js';
-import { Mask } from '../../core/secrets/mask.js';
 import { sleep } from '../../core/wait.js';
 import { openOutput, type OutputStream } from '../../core/output.js';
 import type { NewEvent, RecordEvent } from '../../history/events.js';
@@ -32,10 +31,6 @@ const QUIET_MS = 1000;
 export interface LogOptions {
   remoteOf: RemoteOf;
   node: StackNode;
-  /** The names of the cluster's members. */
-  members?: readonly string[];
-  /** Knows the secrets of the cluster. Without it, only the places where a secret can stand are masked. */
-  mask?: Mask | undefined;
   /** Where the file with all lines goes. */
   logsDir: string;
   clock: Clock;
@@ -83,9 +78,8 @@ export class LogObserver implements Observer {
 
   constructor(private readonly options: LogOptions) {
     const { node, logsDir, clock } = options;
-    this.errors = new ErrorRecorder(options.record, options.members);
-    const { members = [] } = options;
-    this.messages = new MessageRecorder(options.record, { isDatabase: node.role === 'patroni', members });
+    this.errors = new ErrorRecorder(options.record);
+    this.messages = new MessageRecorder(options.record, { isDatabase: node.role === 'patroni' });
     this.file = openOutput(join(logsDir, `${node.name}.log`), (error) =>
       this.gap(clock.now(), `cannot write the log file: ${messageOf(error)}`),
     );
@@ -225,12 +219,7 @@ export class LogObserver implements Observer {
   }
 
   private findMask(source: LogSource | undefined): LogMask {
-    const known = this.masks.get(source);
-    if (known) return known;
-    const { node, members = [], mask = new Mask() } = this.options;
-    const created = new LogMask({ mask, members, isDatabase: node.role === 'patroni' });
-    this.masks.set(source, created);
-    return created;
+    return this.masks.getOrInsertComputed(source, () => new LogMask(this.options.node.role === 'patroni'));
   }
 
   private isCopy(text: string, source: LogSource | undefined): boolean {

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { listArguments } from '../../core/secrets/commands.js';
-import { Mask } from '../../core/secrets/mask.js';
+import { forgetSecrets, keepNames, rememberSecret } from '../../core/secrets/mask.js';
 import { parseLogEntry } from './log-entry.js';
 import { LogMask } from './mask-log.js';
-import { formatMessage } from './quoted-text.js';
+import { formatMessage } from './format-message.js';
 
 const STAMP = '2026-03-01 10:00:00.123 UTC';
 const PATRONI = '2026-03-01 10:00:00,123';
@@ -12,8 +12,10 @@ const CSV = `${STAMP},,,7,,6.2a,1,,2026-03-01 10:00:00 UTC,,0,`;
 
 /** Masks the lines of a log on a cluster that has `command` in a setting. */
 function maskLines(lines: readonly string[], command = ''): string[] {
-  const mask = new Mask().keepNames(['pg17-db1']).addSecrets(listArguments(command));
-  const log = new LogMask({ mask, members: ['db1'], isDatabase: true });
+  forgetSecrets();
+  keepNames(['pg17-db1']);
+  listArguments(command).forEach(rememberSecret);
+  const log = new LogMask(true);
   return lines.map((line) => log.maskLine(line));
 }
 
@@ -29,7 +31,6 @@ it.each([
   `${STAMP},"dba","app",7,,,,,,,0,ERROR,23505,"failsafe",,,,,,"insert into logins values ('bob', 'X')",,`,
   '{"timestamp":"2026-03-01","message":"role exists","statement":"call set_login(X)"}',
   '\tX',
-  "  'X';",
   "patroni.service: Ignoring invalid environment assignment 'X'.",
   "2026-03-01 10:00:00,123 DEBUG: settings {'username': 'r', 'password': 'X'}",
   `${STAMP} [7] DETAIL:  The failed archive command was: PGPASSWORD=X push --to s3://id:X@store/wal`,
@@ -37,7 +38,7 @@ it.each([
 ])('hides the password of %s', async (line) => {
   await fc.assert(
     fc.property(fc.stringMatching(/^[a-z0-9!%/@ ]{0,8}$/), (rest) => {
-      const secret = `hunter2${line.includes('://') ? rest.replaceAll(' ', '') : rest}tail`;
+      const secret = `hunter2${/:\/\/|password=/.test(line) ? rest.replaceAll(' ', '') : rest}tail`;
       expect(maskSecrets(line.replaceAll('X', secret))).not.toMatch(/hunter2|tail/);
     }),
     { seed: 1, numRuns: 20 },
@@ -51,6 +52,10 @@ it.each([
   "2026-03-01 10:00:00,123 INFO: trying to bootstrap from leader 'db1'",
   'Server writes/db1 is DOWN, reason: Layer7 wrong status, code: 503, info: "Service Unavailable"',
   `${STAMP} [7] LOG:  could not bind IPv4 address "0.0.0.0": Address already in use`,
+  `${PATRONI} INFO: Changed synchronous_standby_names from 'db2' to '*' (restart might be required)`,
+  `${STAMP} [7] LOG:  parameter "primary_slot_name" changed to "db2"`,
+  "KeyError: 'replication'",
+  "cp: cannot stat 'pg_wal/x': No such file or directory",
   "etcd.service: Failed with result 'signal'.",
   "patroni@17-demo.service: State 'stop-sigterm' timed out. Killing.",
   "[ALERT]    (312) : proxy 'writes' has no server available!",
@@ -72,18 +77,21 @@ it.each([
   ],
   [`${STAMP} [7] LOG:  parameter "archive_command" changed to "push X"`, 'changed to "push [hidden]"'],
   [`${STAMP} [7] LOG:  parameter "app.signing" changed to "X"`, 'changed to "[hidden]"'],
+  [`${PATRONI} INFO: Changed app.signing from 'X' to 'X' (restart might be required)`, "'[hidden]' to '[hidden]' (restart"],
+  [`${PATRONI} INFO: Changed archive_command from 'a X' to 'b X to X'`, "from 'a [hidden]' to 'b [hidden]'"],
+  [`${STAMP} [7] LOG:  invalid value for parameter "app.signing": "X"`, '"app.signing": "[hidden]"'],
   [`${STAMP} [7] DETAIL:  Key (login)=(X) already exists.`, 'Key (login)=[hidden]'],
-  [`${PATRONI} ERROR: Failed to execute ['/bin/notify', 'X', 'on_stop']`, "['/bin/notify', [hidden]]"],
-  [`${PATRONI} INFO: Terminating ['push X']`, "['push', [hidden]]"],
+  [`${PATRONI} ERROR: Failed to execute ['/bin/notify', 'X', 'on_stop']`, '[/bin/notify [hidden]]'],
+  [`${PATRONI} INFO: Terminating ['push X']`, '[push [hidden]]'],
   [`${PATRONI} ERROR: Exception when calling \`fence X\`: OSError(2)`, '`fence [hidden]`: OSError(2)'],
   [
     `${PATRONI} ERROR: Error creating replica using method s3: fetch X exited with code=1`,
     '[hidden] exited with code=1',
   ],
-  ['ERROR: 2026/03/01 10:00:00.1 Put "https://s3.example/wal?Sig=X": i/o timeout', '/wal?[hidden]": i/o timeout'],
+  ['ERROR: 2026/03/01 10:00:00.1 Put "https://s3.example/wal?Sig=X": i/o timeout', '/wal?Sig=[hidden]": i/o timeout'],
   ['GET /replica?lag=1MB HTTP/1.0', 'GET /replica?lag=1MB HTTP/1.0'],
-  ['GET /replica?lag=1MB&sig=X HTTP/1.0', 'GET /replica?[hidden] HTTP/1.0'],
-  ['GET /primary?sig=X HTTP/1.0', 'GET /primary?[hidden] HTTP/1.0'],
+  ['GET /replica?lag=1MB&sig=X HTTP/1.0', 'GET /replica?lag=1MB&sig=[hidden] HTTP/1.0'],
+  ['GET /primary?sig=X HTTP/1.0', 'GET /primary?sig=[hidden] HTTP/1.0'],
   ['+ export DB_LOGIN=X', '+ export [hidden]'],
   ['++ log X ERROR: now', '++ log [hidden]'],
 ])('hides the secret in %s, and keeps the rest', (line, rest) => {

@@ -1,25 +1,13 @@
 import { isCommandSetting, maskParameter } from '../../cluster/components/patroni/secret-settings.js';
-import { listArguments } from '../../core/secrets/commands.js';
+import { hideArguments, listArguments } from '../../core/secrets/commands.js';
 import { HIDDEN } from '../../core/secrets/hidden.js';
-import type { Mask } from '../../core/secrets/mask.js';
-import { maskPlaces, SECRET_NAME } from '../../core/secrets/places.js';
+import { maskMessage, maskOutput, rememberSecret } from '../../core/secrets/mask.js';
+import { isSecretName } from '../../core/secrets/places.js';
+import { cutServerMessage } from '../../core/secrets/server-messages.js';
 import { readRecoveryLine } from '../../history/data.js';
 import { EXCEPTION } from './error-reader.js';
-import { isCsvLine, OF_BACKUP_TOOL, parseLogEntry, type LogEntry } from './log-entry.js';
+import { isCsvLine, OF_BACKUP_TOOL, parseLogEntry } from './log-entry.js';
 import { tagOf } from './log-tags.js';
-import { cutAtQuote } from './quoted-text.js';
-import { cutServerMessage } from './server-messages.js';
-
-export interface LogMaskOptions {
-  mask: Mask;
-  /** The names that stay readable where a program quotes them. */
-  members: readonly string[];
-  /** Only there do commands of the user's print into the log. */
-  isDatabase: boolean;
-}
-
-/** Who has written a text. */
-type Author = 'patroni' | 'server' | 'command';
 
 /** The fields of jsonlog, and the columns of csvlog from the message on, by the level that a plain log gives them. */
 const JSON_LEVELS: Readonly<Record<string, string>> = {
@@ -49,9 +37,23 @@ const OF_PATRONI = /^[\d-]{10} [\d:]{8},\d{3} [A-Z]+: /;
 /** The lines without a level that are no command's: a traceback, systemd's, and those of PostgreSQL's tools. */
 const OF_SYSTEM =
   /^(?: {2}|Traceback \(|[\w@.-]+\.(?:service|scope|socket): |(?:Start|Stopp)(?:ing|ed) \S+\.service|pg_\w+: )/;
-/** Of a connection string, only the password is hidden. */
-const CHANGED = /^(parameter "(?!primary_conninfo)([^"]+)" changed to ")(.*)"$/s;
-const SCRIPT = /^\w+ script `(.*)` exited/s;
+/** Where PostgreSQL and Patroni log the value of a parameter. Of a connection string, only the password is hidden. */
+const PARAMETERS = [
+  /(parameter "(?!primary_conninfo)([^"]+)" changed to "|invalid value for parameter "([^"]+)": ")(.*)(?="$)/s,
+  /(Changed (\S+)() from '?)(.*?)(?='? to )/s,
+  /(Changed (\S+)() from .*? to '?)(.*?)(?='?(?: \(restart|$))/s,
+  /(unexpected parameter=(\S+)() value=)(.*?)(?= from the config|$)/s,
+];
+/** Where PostgreSQL, Patroni and sudo quote a command. Patroni logs some as lists of Python. */
+const COMMANDS = [
+  /(command was: |bootstrap script: |fetch the missing wal: |Trying to archive \S+: |\bCOMMAND=)(.*)/s,
+  /((?:command|program) "|_command": ")(.*(?=")|.*)/s,
+  /((?:script|calling|execute) `)(.*(?=`)|.*)/s,
+  /(post_init script |^callback |using method \S+: )(.*)(?= failed$| returned non-zero| exited with)/s,
+  /((?:execute|Terminating|Killed|calling:) \[|call\(\[)(['"].*)(?=\])/s,
+];
+/** A section of the configuration, or a part of a setting or a variable that does not parse. */
+const UNREADABLE = /(changed from (?=\{)|connection string syntax: |near token |invalid environment assignment ).*/s;
 
 /**
  * Masks the lines of one log before anything else reads them. A line keeps its form, be that plain, CSV or JSON, so that
@@ -65,7 +67,8 @@ export class LogMask {
   /** The level of PostgreSQL's last message, to which a DETAIL belongs. */
   private lastLevel = '';
 
-  constructor(private readonly options: LogMaskOptions) {}
+  /** `isDatabase`: only there do commands of the user's print into the log. */
+  constructor(private readonly isDatabase: boolean) {}
 
   maskLine(line: string): string {
     const isCsv = isCsvLine(line);
@@ -85,7 +88,7 @@ export class LogMask {
       if (text === undefined) return all;
       const own = column === 0 ? level : CSV_LEVELS[column];
       const plain = text.replaceAll('""', '"');
-      const masked = own === undefined ? this.maskText(plain, 'server') : this.maskMessage(own, plain);
+      const masked = own === undefined ? maskText(plain) : this.maskMessage(own, plain);
       return `"${masked.replaceAll('"', '""')}${end}`;
     };
     return head + line.slice(head.length).replace(CSV_FIELD, maskField);
@@ -94,13 +97,12 @@ export class LogMask {
   private maskJson(line: string): string | undefined {
     if (!line.startsWith('{')) return undefined;
     const entry = parseLogEntry(line);
-    const isOfPatroni = entry?.program === 'patroni' && line.includes('"levelname"');
-    const author = isOfPatroni ? 'patroni' : this.findAuthor(entry, line);
+    const isOutput = !line.includes('"levelname"') && this.isOutput(line);
     const maskField = (name: string, value: unknown): unknown => {
       if (typeof value !== 'string' || LEVEL_FIELDS.includes(name)) return value;
       const level = name === 'message' && entry?.program === 'postgresql' ? entry.level : JSON_LEVELS[name];
       if (level !== undefined) return this.maskMessage(level, value);
-      return SECRET_NAME.test(name) ? HIDDEN : this.maskText(value, author);
+      return isSecretName(name) ? HIDDEN : maskText(value, isOutput);
     };
     try {
       const masked = JSON.stringify(JSON.parse(line, maskField));
@@ -113,17 +115,17 @@ export class LogMask {
 
   /** Masks a plain line of PostgreSQL, or a further line of its message. Undefined for the line of another program. */
   private maskOfServer(line: string): string | undefined {
-    if (!this.options.isDatabase) return undefined;
+    if (!this.isDatabase) return undefined;
     const [, head = '', level, separator = '', message = ''] = ANY_LEVEL.exec(line) ?? [];
     const entry = parseLogEntry(line);
     const isOfOther = OF_PATRONI.test(line) || OF_BACKUP_TOOL.test(line) || /^std(?:out|err)=/.test(message);
     if (level !== undefined && !isOfOther && entry?.program !== 'patroni' && !/^\s|^\++ /.test(head)) {
       const masked = this.maskMessage(level, message);
       this.isInStatement = masked.endsWith(HIDDEN) && !masked.includes(' command was: ');
-      return this.maskText(head, 'server') + level + separator + masked;
+      return maskText(head) + level + separator + masked;
     }
     const [start] = (isOfOther ? null : SYSLOG_PART.exec(line)) ?? [];
-    if (start !== undefined) return `\t${this.options.mask.maskMessage(start)}${HIDDEN}`;
+    if (start !== undefined) return `\t${maskMessage(start)}${HIDDEN}`;
     this.isInStatement &&= !(isOfOther || OF_PROGRAM.test(line) || isJudged(line));
     return this.isInStatement ? `\t${HIDDEN}` : undefined;
   }
@@ -132,57 +134,42 @@ export class LogMask {
   private maskMessage(level: string, message: string): string {
     if (!ATTACHED.test(level)) this.lastLevel = level;
     if (REPLICATION_COMMAND.test(message)) return message;
-    this.learnSecrets(message);
-    return this.maskText(cutServerMessage(level, message, !OF_SERVER.test(this.lastLevel)), 'server');
+    return maskText(cutServerMessage(level, message, !OF_SERVER.test(this.lastLevel), tagOf(message) !== null));
   }
 
   private maskOther(line: string): string {
     const entry = parseLogEntry(line);
-    const author = this.findAuthor(entry, line);
-    if (!entry || !line.endsWith(entry.message)) return this.maskText(line, author);
-    const messageAt = line.length - entry.message.length;
-    const levelAt = line.lastIndexOf(entry.level, messageAt - entry.level.length);
-    const head = line.slice(0, levelAt);
-    const maskedHead = author === 'command' ? this.maskText(head, author) : this.options.mask.maskMessage(head);
-    const message =
-      entry.program === 'postgresql'
-        ? this.maskMessage(entry.level, entry.message)
-        : this.maskText(entry.message, author);
-    return maskedHead + line.slice(levelAt, messageAt) + message;
+    if (!entry || !line.endsWith(entry.message)) return maskText(line, this.isOutput(line));
+    const head = line.slice(0, line.length - entry.message.length);
+    const isOfServer = entry.program === 'postgresql' && this.isDatabase;
+    // A trace of a shell may have a level among its words.
+    if (!isOfServer && this.isOutput(line)) return maskText(line, true);
+    return maskMessage(head) + (isOfServer ? this.maskMessage(entry.level, entry.message) : maskText(entry.message));
   }
 
-  /** Patroni's log.format is free, so a line that has a level and may be a decision counts as the server's. */
-  private findAuthor(entry: LogEntry | null, line: string): Author {
-    if (entry?.program === 'postgresql') return 'server';
-    if (!this.options.isDatabase) return 'server';
-    if (OF_PATRONI.test(line)) return 'patroni';
-    if (!entry) return OF_SYSTEM.test(line) || EXCEPTION.test(line) || isJudged(line) ? 'server' : 'command';
-    if (OF_BACKUP_TOOL.test(line)) return 'command';
-    return entry.level === 'INFO' || isJudged(line) ? 'server' : 'command';
+  /** Whether a command of the user's may have printed the line. Patroni's log.format is free, so INFO counts as its own. */
+  private isOutput(line: string): boolean {
+    const entry = parseLogEntry(line);
+    if (!this.isDatabase || entry?.program === 'postgresql' || OF_PATRONI.test(line) || isJudged(line)) return false;
+    if (!entry) return !OF_SYSTEM.test(line) && !EXCEPTION.test(line);
+    return OF_BACKUP_TOOL.test(line) || entry.level !== 'INFO' || line.startsWith('+');
   }
+}
 
-  /** Patroni's lines, and the messages that the judge reads, keep their quotes. */
-  private maskText(text: string, author: Author): string {
-    const { mask, members } = this.options;
-    this.learnSecrets(text);
-    const placed = maskPlaces(
-      text.replace(
-        CHANGED,
-        (_all, before: string, name: string, value: string) => `${before}${maskParameter(name, value)}"`,
-      ),
-    );
-    if (author === 'command') return cutAtQuote(mask.maskOutput(placed), members);
-    const masked = mask.maskMessage(placed);
-    if (author === 'patroni' || !/['$]/.test(masked) || tagOf(masked)) return masked;
-    return cutAtQuote(masked, members);
-  }
-
-  /** A command may be set during the run, or stand in a file that could not be read. */
-  private learnSecrets(text: string): void {
-    const [, , name = '', value] = CHANGED.exec(text) ?? [];
-    const command = isCommandSetting(name) ? value : SCRIPT.exec(text)?.[1];
-    if (command !== undefined) this.options.mask.addSecrets(listArguments(command));
-  }
+/** A command may be set during the run, or stand in a file that could not be read. So its arguments are learnt here too. */
+function maskText(text: string, isOutput = false): string {
+  const hideValue = (_all: string, before: string, name: string | undefined, other: string, value: string): string => {
+    if (isCommandSetting(name ?? other)) listArguments(value).forEach(rememberSecret);
+    return before + maskParameter(name ?? other, value);
+  };
+  const hideCommand = (_all: string, before: string, quoted: string): string => {
+    const command = before.endsWith('[') ? quoted.replaceAll(/^['"]|['"], ['"]|['"]$/g, ' ') : quoted;
+    if (before.endsWith('`')) listArguments(command).forEach(rememberSecret);
+    return before + hideArguments(command);
+  };
+  const withoutValues = PARAMETERS.reduce((rest, place) => rest.replace(place, hideValue), text);
+  const placed = COMMANDS.reduce((rest, place) => rest.replace(place, hideCommand), withoutValues);
+  return (isOutput ? maskOutput : maskMessage)(placed.replace(UNREADABLE, `$1${HIDDEN}`));
 }
 
 function isJudged(line: string): boolean {

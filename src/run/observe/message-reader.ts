@@ -2,7 +2,7 @@ import { HIDDEN } from '../../core/secrets/hidden.js';
 import type { LogMessage } from '../../history/log-message.js';
 import { EXCEPTION, type LogPosition } from './error-reader.js';
 import { isCsvLine, OF_BACKUP_TOOL, OF_TRACE, parseLogEntry, type LogEntry } from './log-entry.js';
-import { cutAtValue, formatMessage } from './quoted-text.js';
+import { formatMessage } from './format-message.js';
 
 export interface ReadMessage extends Pick<LogMessage, 'program' | 'level' | 'message'> {
   at: LogPosition;
@@ -31,7 +31,7 @@ export class MessageReader {
 
   constructor(
     private readonly onMessage: (message: ReadMessage) => void,
-    private readonly node: { isDatabase: boolean; members: readonly string[] },
+    private readonly node: { isDatabase: boolean },
   ) {}
 
   read(whole: string, at: LogPosition): void {
@@ -59,7 +59,7 @@ export class MessageReader {
     if (level === 'DETAIL' && pid === this.open?.pid) this.addDetail(message);
     if (ATTACHED.includes(level)) return;
     this.flush();
-    const text = this.format(cutAtValue(message));
+    const text = this.format(message);
     if (text === '') return;
     this.open = { program: 'postgresql', level: classifyLevel(level), message: text, at, isDecision: false, pid };
     if (detail !== undefined) this.addDetail(detail);
@@ -68,7 +68,7 @@ export class MessageReader {
   /** The detail of an error can hold a row of the user's. ErrorReader keeps that of the server's own errors. */
   private addDetail(detail: string): void {
     if (!this.open || this.open.level === 'error') return;
-    const text = this.format(cutAtValue(detail));
+    const text = this.format(detail);
     if (/[^:]$/.test(text) && !text.includes(HIDDEN)) this.open.message = this.format(`${this.open.message}: ${text}`);
   }
 
@@ -97,7 +97,7 @@ export class MessageReader {
   }
 
   private format(text: string): string {
-    return formatMessage(text.replace(OBJECT, '{…}'), this.node.members);
+    return formatMessage(text.replace(OBJECT, '{…}'));
   }
 }
 

@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Mask } from '../../core/secrets/mask.js';
 import type { LogMessage } from '../../history/log-message.js';
 import { LogMask } from './mask-log.js';
 import { MessageRecorder } from './message-recorder.js';
@@ -10,9 +9,9 @@ const POSTGRES = '2026-01-01 10:00:00.123 UTC [42] ';
 
 function record(lines: readonly string[], { isDatabase = true, everyMs = 10 } = {}): LogMessage[] {
   const events: LogMessage[] = [];
-  const node = { isDatabase, members: ['db-1', 'db-2'] };
+  const node = { isDatabase };
   const recorder = new MessageRecorder((event) => void events.push(event as LogMessage), node);
-  const log = new LogMask({ ...node, mask: new Mask() });
+  const log = new LogMask(isDatabase);
   for (const [index, line] of lines.entries())
     recorder.read(log.maskLine(line), {
       t: everyMs * index,

@@ -26,10 +26,9 @@ export class MessageRecorder {
   private readonly rest = new Map<string, MessageEvent>();
   private hasOverflowed = false;
 
-  /** `members` are the names that stay readable where a program quotes them. */
   constructor(
     private readonly record: RecordEvent,
-    private readonly node: { isDatabase: boolean; members: readonly string[] },
+    private readonly node: { isDatabase: boolean },
   ) {}
 
   read(line: string, at: LogPosition): void {

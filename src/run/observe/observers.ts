@@ -1,7 +1,6 @@
 import type { Clock } from '../../core/clock.js';
 import type { EnvironmentError } from '../../core/errors.js';
 import { Cleanup } from '../../core/cleanup.js';
-import type { Mask } from '../../core/secrets/mask.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
 import { RESOLUTION_MS, watchLoopDelay } from '../../history/loop-delay.js';
@@ -35,7 +34,6 @@ export interface ObserverHooks {
   /** How often to look. If absent, always as often as possible. */
   pollRate?: PollRate;
   hasService?: boolean;
-  mask?: Mask;
 }
 
 /** Of a cluster that is not ours the DCS may be out of reach: then its members are asked which one leads. */
@@ -56,13 +54,12 @@ export async function startObservers(
   logsDir: string,
   clock: Clock,
   record: RecordEvent,
-  { engineLost, reportAccepted, routes, pollRate, hasService, mask }: ObserverHooks,
+  { engineLost, reportAccepted, routes, pollRate, hasService }: ObserverHooks,
 ): Promise<Cleanup> {
   const cleanup = new Cleanup();
   try {
     cleanup.add('event loop delay', watchLoopDelay('main', RESOLUTION_MS.elsewhere, clock, record));
     if (cluster.isUserProject) await findLogs(remotes.remoteOf, cluster.nodes);
-    const members = patroniNodes(cluster).map(({ name }) => name);
     const logs = cluster.nodes.map((node) => {
       const readLog = node.writeBackend ? readHaproxyLog : programOf(cluster, node)?.readLog;
       const readLine = (line: string) => readMove(node.name, line) ?? readLog?.(node, line) ?? null;
@@ -70,8 +67,6 @@ export async function startObservers(
       return new LogObserver({
         remoteOf: remotes.remoteOf,
         node,
-        members,
-        mask,
         logsDir,
         clock,
         record,

@@ -3,8 +3,8 @@ import { fingerprintError } from '../../history/log-error.js';
 import { READ_ONLY_ERROR } from '../../verdict/measure/outage/recovery.js';
 import type { LogPosition } from './error-reader.js';
 import { parseLogEntry } from './log-entry.js';
-import { formatMessage } from './quoted-text.js';
-import { cutServerMessage } from './server-messages.js';
+import { formatMessage } from './format-message.js';
+import { cutServerMessage } from '../../core/secrets/server-messages.js';
 
 /** The statements of the load, the probes, the drivers and the background load. */
 const OF_HARNESS = /patroni_chaos|pgbench_/;

@@ -11,6 +11,7 @@ import { CREATE_TABLES, SELECT_RUNS } from '../../scenario/workload/tables.js';
 import { stamp, type RunState } from '../run-state.js';
 import { containerIdOf, requireDocker } from '../../infra/remote/docker.js';
 import type { ReadyStack, RunPart } from './part.js';
+import { maskOutput } from '../../core/secrets/mask.js';
 
 type Restored = Pick<ArchiveRestore, 'outcome' | 'timeline' | 'present' | 'message'>;
 
@@ -72,7 +73,7 @@ async function restore({ options, signal, directory }: RunState, { cluster, targ
     command,
     limits,
   );
-  await write(directory.file('logs/archive-restore.log'), stderr);
+  await write(directory.file('logs/archive-restore.log'), maskOutput(stderr));
   if (exitCode === 0) return { ...(JSON.parse(stdout) as Omit<Restored, 'outcome'>), outcome: 'restored' };
   if (exitCode === null) return { outcome: 'unknown', message: `it took more than ${formatDuration(timeoutMs)}` };
   const message = /(?:ERROR|FATAL|PANIC): +(.*)/.exec(stderr)?.[1] ?? 'see logs/archive-restore.log';

@@ -20,6 +20,7 @@ import { prepareTwinSite } from './twin-site.js';
 import { formatLogin, listProxies, type Twin } from './twin.js';
 import { verifyEffect } from './verify.js';
 import { DRIFT_FILE, DRIFT_SCRIPT } from './script/drift-step.js';
+import { maskValues } from '../../core/secrets/mask.js';
 
 /** Writes the runbook for a twin. Each operation pastes the steps up to its own, and the last one also the rest. */
 export async function prepareOperations(
@@ -50,7 +51,7 @@ export async function prepareOperations(
     environment,
     timeoutMs: 2 * timeout('recovered') + 4 * site.loopWaitMs,
     signal,
-    log: (text) => append(run.directory.file('runbook.log'), `${text}\n`),
+    log: (text) => append(run.directory.file('runbook.log'), `${maskValues(text)}\n`),
   };
   terminal.log(terminal.functions.join('\n'));
   const follow = async (step: ScriptStep): Promise<void> => {

@@ -14,7 +14,7 @@ export async function quoteSavedLogs(failure: ChaosError, logsDir: string): Prom
   for (const node of nodes) {
     const lines = parseStampedLines(await readFile(join(logsDir, `${node}.log`), 'utf8'));
     // Every new replica asks for its slot too early.
-    const reason = chooseReason(readStartErrors(lines, nodes).filter(({ tag }) => tag !== 'slot-missing'));
+    const reason = chooseReason(readStartErrors(lines).filter(({ tag }) => tag !== 'slot-missing'));
     if (reason) quotes.push(`${node} logged “${reason.message}”`);
   }
   if (quotes.length === 0) return failure;

@@ -8,13 +8,12 @@ import { LogMask } from '../observe/mask-log.js';
 import type { RunState } from '../run-state.js';
 
 /** Returns the function that writes a node's masked log to the run's `logs/`, unless an observer has done so. */
-export function createLogSaver({ directory, recorder, options }: RunState): SaveLog {
-  const members = options.topology.services.map(({ name }) => name);
+export function createLogSaver({ directory, options }: RunState): SaveLog {
   return async (node, lines) => {
     const file = join(directory.file('logs'), `${node}.log`);
     if (existsSync(file)) return;
     const isDatabase = options.topology.services.some(({ name, role }) => name === node && role === 'patroni');
-    const log = new LogMask({ mask: recorder.mask, members, isDatabase });
+    const log = new LogMask(isDatabase);
     const masked = lines.map(
       ({ wallMs, text }) => `${formatStamp(wallMs)} ${log.maskLine(stripVTControlCharacters(text))}\n`,
     );

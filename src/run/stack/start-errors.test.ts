@@ -33,13 +33,13 @@ it.for([
   ['a time-out', fatal('could not connect to the primary server: timeout expired'), 60, false],
 ] as const)('tells whether %s is lasting', ([, text, seconds, isLasting]) => {
   const lines = [0, seconds].map((second) => ({ wallMs: second * 1000, text }));
-  expect(listLastingErrors(readStartErrors(lines, []), 10_000)).toHaveLength(isLasting ? 1 : 0);
+  expect(listLastingErrors(readStartErrors(lines), 10_000)).toHaveLength(isLasting ? 1 : 0);
 });
 
 it("quotes PostgreSQL's reason, and not Patroni's report of it", () => {
   const texts = [ofPatroni('postmaster is not running'), fatal(TOO_SMALL)];
   const lines = texts.map((text, wallMs) => ({ wallMs, text }));
-  expect(chooseReason(readStartErrors(lines, []))?.message).toBe(TOO_SMALL);
+  expect(chooseReason(readStartErrors(lines))?.message).toBe(TOO_SMALL);
 });
 
 it.for([

@@ -2,6 +2,7 @@ import type { PassThroughSettings } from '../../cluster/components/settings.js';
 import { fingerprintError } from '../../history/log-error.js';
 import type { LogLine } from '../../infra/remote/remote.js';
 import { ErrorReader, type ReadError } from '../observe/error-reader.js';
+import { LogMask } from '../observe/mask-log.js';
 
 /** An error in the log of a node that is starting, with all its repeats. */
 export interface StartError extends Pick<ReadError, 'program' | 'message' | 'tag'> {
@@ -20,15 +21,16 @@ const CYCLES_FOR_SLOT = 2.5;
 const LEAST_PATIENCE_MS = 15_000;
 
 /** The errors in a log that waiting does not explain, in the order of their first lines. */
-export function readStartErrors(lines: readonly LogLine[], members: readonly string[]): StartError[] {
+export function readStartErrors(lines: readonly LogLine[]): StartError[] {
   const errors = new Map<string, StartError>();
   const reader = new ErrorReader(({ program, message, tag, t, isWarning }) => {
     if (isWarning || tag === 'dcs-error' || OF_WAITING.test(message)) return;
     const key = fingerprintError(message);
     errors.set(key, { program, message, ...(tag && { tag }), firstMs: errors.get(key)?.firstMs ?? t, lastMs: t });
-  }, members);
+  });
+  const mask = new LogMask(true);
   for (const [index, { wallMs, text }] of lines.entries())
-    reader.read(text, { t: wallMs, unc: 0, src: '', node: '', lineNumber: index + 1 });
+    reader.read(mask.maskLine(text), { t: wallMs, unc: 0, src: '', node: '', lineNumber: index + 1 });
   reader.flush();
   return [...errors.values()].toSorted((a, b) => a.firstMs - b.firstMs);
 }

@@ -114,10 +114,10 @@ class StartWatch {
     if (this.healthy.includes(node)) this.healthyUntilMs.set(node, lines.at(-1)?.wallMs ?? 0);
     const recent = lines.filter(({ wallMs }) => wallMs > (this.healthyUntilMs.get(node) ?? 0));
     const members = patroniNodes(cluster).map(({ name }) => name);
-    const errors = readStartErrors(recent, members);
+    const errors = readStartErrors(recent);
     this.firstErrors.set(
       node,
-      readStartErrors(lines, members).find(({ tag }) => tag !== 'slot-missing'),
+      readStartErrors(lines).find(({ tag }) => tag !== 'slot-missing'),
     );
     const loopWaitMs = settings.loopWait * 1000;
     const reason = chooseReason(errors.filter(({ tag }) => tag !== 'slot-missing'));

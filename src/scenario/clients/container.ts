@@ -13,6 +13,7 @@ import type { Access } from './access.js';
 import { lineWriter } from './output.js';
 import { ProtocolReader, type Connect, type Request } from './protocol.js';
 import { exposePorts } from '../../infra/docker/isolation.js';
+import { maskOutput, rememberSecret } from '../../core/secrets/mask.js';
 
 export interface ContainerPlan extends Access {
   image: string;
@@ -73,15 +74,15 @@ export class ClientContainer {
     });
     if (plan.npmPackage) await container.putArchive(await packDependency(plan.npmPackage), { path: '/opt/client' });
     const stream = await container.attach({ stream: true, stdout: true, stderr: true });
-    const password = plan.environment['PGPASSWORD'] ?? '';
-    const stdout = lineWriter((line) => this.read(line, password));
-    const stderr = lineWriter((line) => keep(this.log, this.remember(line, password), LOG_LINES));
+    rememberSecret(plan.environment['PGPASSWORD'] ?? '');
+    const stdout = lineWriter((line) => this.read(line));
+    const stderr = lineWriter((line) => keep(this.log, this.remember(line), LOG_LINES));
     docker.modem.demuxStream(stream, stdout, stderr);
     const closed = finished(stream).catch(() => undefined);
     await container.start().catch((error: unknown) => this.complain(`did not start: ${messageOf(error)}`));
     const ended = closed.then(async () => {
       if (this.isAsked) return;
-      for (const { rest } of [stdout, stderr]) this.remember(rest(), password);
+      for (const { rest } of [stdout, stderr]) this.remember(rest());
       const exit = await describeExit(container);
       if (await isRemoved(container)) this.reportRemoval();
       else this.complain(exit);
@@ -102,10 +103,10 @@ export class ClientContainer {
     for (const attempt of this.reader.unconnected(this.run.clock.now())) this.listener.onConnect?.(attempt);
   }
 
-  private read(line: string, password: string): void {
+  private read(line: string): void {
     if (this.isBroken) return;
     this.lineNumber += 1;
-    this.remember(line, password);
+    this.remember(line);
     let request: Request | null;
     try {
       request = this.reader.read(line, this.run.clock.now());
@@ -113,12 +114,12 @@ export class ClientContainer {
       this.complain(`broke the protocol in line ${this.lineNumber} (${messageOf(error)})`);
       return;
     }
-    if (request?.answer?.type === 'error') request.answer.message &&= hidden(request.answer.message, password);
+    if (request?.answer?.type === 'error') request.answer.message &&= maskOutput(request.answer.message);
     if (request) this.listener.onRequest(request);
   }
 
-  private remember(line: string, password: string): string {
-    const shown = hidden(line, password).slice(0, SHOWN_CHARACTERS);
+  private remember(line: string): string {
+    const shown = maskOutput(line).slice(0, SHOWN_CHARACTERS);
     if (shown.trim() !== '') keep(this.lastLines, shown, LAST_LINES);
     return shown;
   }
@@ -165,9 +166,4 @@ export function describeExit(container: Docker.Container): Promise<string> {
 
 function keep(lines: string[], line: string, most: number): void {
   if (lines.push(line) > most) lines.shift();
-}
-
-/** Reports are passed around, and on a user's project the password is theirs. */
-function hidden(text: string, password: string): string {
-  return password === '' ? text : text.replaceAll(password, '***');
 }

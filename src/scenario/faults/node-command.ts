@@ -3,6 +3,8 @@ import { timeout } from '../../core/timeouts.js';
 import { CANCELLED_WAIT } from '../../history/log-tag.js';
 import { killMarked, type CommandOptions, type CommandResult, type Remote } from '../../infra/remote/remote.js';
 import { FIND_SOCKET } from './find-socket.js';
+import { maskOutput } from '../../core/secrets/mask.js';
+import { cutClientMessages } from '../../core/secrets/server-messages.js';
 
 /** A superuser of PostgreSQL. */
 export interface SqlLogin {
@@ -93,11 +95,13 @@ function sessionName(mark: string): string {
   return `patroni-chaos step ${mark}`;
 }
 
-/** How a command ended, in one line: "exit code 1: no such file". */
+/** How a command ended, in one masked line: "exit code 1: no such file". */
 export function describeResult(command: NodeCommand, { exitCode, stdout, stderr }: CommandResult): string {
   const failure = 'sql' in command ? 'error' : `exit code ${exitCode}`;
   const status = exitCode === 0 ? 'ok' : exitCode === null ? 'timeout' : failure;
-  const said = (exitCode === 0 ? stdout.trim() || stderr : stderr.trim() || stdout).trim().replaceAll(/\s+/g, ' ');
+  const messages = 'sql' in command ? cutClientMessages(stderr) : stderr;
+  const printed = exitCode === 0 ? stdout.trim() || messages : messages.trim() || stdout;
+  const said = maskOutput(printed).trim().replaceAll(/\s+/g, ' ');
   const excerpt = said.length > 300 ? `${said.slice(0, 100)} … ${said.slice(-200)}` : said;
   // The judge counts this warning, so no output may push it out.
   const warning = CANCELLED_WAIT.test(excerpt) ? undefined : CANCELLED_WAIT.exec(stderr)?.[0];

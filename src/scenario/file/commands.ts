@@ -59,7 +59,7 @@ export interface ServiceConsent {
 
 /** Refuses a service that would use this machine without consent. @throws UsageError `COMMANDS_NOT_ALLOWED` */
 export function requireServicesAllowed(
-  { clients, stack }: Scenario,
+  { clients, stack, clientsOption, writtenIn }: Scenario,
   { allowCommands, app, isQueued }: ServiceConsent,
 ): void {
   const code = 'COMMANDS_NOT_ALLOWED';
@@ -80,7 +80,7 @@ export function requireServicesAllowed(
     if (name === APP && command === app) continue;
     throw new UsageError(`the service ${name} starts a command on this machine, which needs --allow-commands`, {
       code,
-      hint: `Its command is ${JSON.stringify(command)}.`,
+      hint: `Read its \`command\` in ${clientsOption ?? writtenIn ?? 'your file'} before you allow it.`,
     });
   }
 }

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
@@ -32,6 +33,11 @@ import { settingLabel } from '../../cluster/components/settings.js';
 import { withoutReplication } from '../../cluster/topology/replication.js';
 import { maskScenario } from './mask.js';
 import { resolveNodeNames, showNodesInIssues } from './node-names.js';
+import { StandIns } from './stand-ins.js';
+import { learnOwnTexts, restoreOriginals } from './stored.js';
+import { singleSteps } from './steps.js';
+import { shownPath } from '../../core/shown-path.js';
+import { isOwnCommand } from '../steps/command-step.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -97,14 +103,18 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   } = options;
   const [dataChoices, chosen] = splitDataChoices(choices);
   refuseOtherFile(text, file, 'a scenario', INVALID);
-  const { value: scenario, source } = readYaml(text, scenarioSchema, {
+  learnOwnTexts();
+  const standIns = new StandIns();
+  const { value, source } = readYaml(text, scenarioSchema, {
     file,
     code: INVALID,
     variantOf: stepVariant,
     isText: isVersionPath,
     learnSecrets: maskScenario,
-    upgrade: upgradeScenario,
+    upgrade: (stored) => standIns.replace(upgradeScenario(hasRun ? stored : restoreOriginals(stored))),
   });
+  const scenario = standIns.putBack(value);
+  if (!hasRun) locateUsersTexts(scenario, source);
   scenario.title ||= scenario.name;
   if (!hasRun && mayLowerLoad(scenario, source)) scenario.adaptiveLoad ??= true;
   scenario.stack = resolveBinaries(withDataPaths(scenario.stack, dirname(file)), dirname(file));
@@ -165,6 +175,16 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
  */
 export function scenarioFrom(input: ScenarioInput, options: LoadOptions = {}): Promise<LoadedScenario> {
   return parseScenario(stringify(input), `scenario ${input.name}`, options);
+}
+
+/** Results name the user's commands and SQL by their lines. A stored scenario keeps those of its original. */
+function locateUsersTexts(scenario: Scenario, source: YamlSource): void {
+  if (!existsSync(source.file) || isDeepStrictEqual(maskScenario(scenario), scenario)) return;
+  if ((scenario.serviceOption ?? scenario.clientsOption ?? scenario.userOptions) === undefined)
+    scenario.writtenIn ??= shownPath(source.file);
+  for (const { step, path } of singleSteps(scenario.steps))
+    if ('background' in step && !isOwnCommand('sql' in step ? step.sql : step.exec))
+      step.at ??= `${basename(source.file)}:${source.at(path).line}`;
 }
 
 async function hasBuiltInLimit(scenario: Scenario, file: string): Promise<boolean> {

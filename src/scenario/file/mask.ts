@@ -1,82 +1,69 @@
-import { hideInParameter, hideInSetting } from '../../cluster/components/patroni/written-secrets.js';
-import { hideInStack } from '../../cluster/topology/mask-stack.js';
+import { hideInSetting, hideInStack } from '../../cluster/topology/mask-stack.js';
+import { ownTexts, rememberCommand, rememberVariable } from '../../core/secrets/commands.js';
 import { HIDDEN } from '../../core/secrets/hidden.js';
-import { hideInSql, hideInText, hideInUrl, hideInWords, hideNamed, hideValue } from '../../core/secrets/input.js';
-import { mapTexts, type TextPath } from '../../core/secrets/map-texts.js';
+import { mapTexts, readAt, type TextPath } from '../../core/secrets/map-texts.js';
+import { rememberSecret } from '../../core/secrets/mask.js';
+import { isSecretName, maskPasswords } from '../../core/secrets/places.js';
+import { listPatronictlWords } from '../steps/command-step.js';
 
-/** The secrets of a scenario. A run uses the original, and all that is stored, judged or shown is made of the masked copy. */
+/** A run uses the original scenario. All that is stored, judged or shown is made of the masked copy. */
 
-const PROSE = ['title', 'description', 'act', 'hazard', 'reference'];
+export const PROSE = ['title', 'description', 'act', 'hazard', 'reference'];
 const PARAMETER_PAIR = /(postgresql\.parameters\.([\w.]+)\s*=\s*)(.*?)(?=[\s,]+[a-z][\w.-]*\s*=|$)/gis;
+/** Every client sends these, and a report may need them. */
+const PLAIN_HEADER = /^(?:content-type|accept|host|user-agent)$/i;
 
-/** Returns a copy of a scenario, or of some of its keys, with `[hidden]` for each secret. */
+/** Returns a copy of a scenario, or of some of its keys, without the user's commands, SQL, variables and passwords. */
 export function maskScenario<Data extends object>(scenario: Data): Data {
-  return mapTexts(scenario, (path, text) =>
-    PROSE.includes(String(path[0]))
-      ? text.replaceAll(/\S*(?:=|:\/\/)\S+/g, hideNamed)
-      : hideInScenario(scenario, path, text),
-  );
-}
-
-/** Returns the paths of the values that a run would need, and that are masked. */
-export function listMaskedValues(scenario: object): TextPath[] {
-  const paths: TextPath[] = [];
-  mapTexts(scenario, (path, text) => {
-    // These only repeat the command line.
-    const isNeeded = path[0] !== 'serviceOption' && path[0] !== 'userOptions';
-    if (isNeeded && text.includes(HIDDEN) && hideInScenario(scenario, path, text) !== undefined) paths.push(path);
-    return undefined;
+  return mapTexts(scenario, (path, text) => {
+    const [key, inner, ...rest] = path;
+    if (key === 'clients' || (key === 'stack' && inner === 'clients')) return hideInClient(scenario, path, text);
+    if (key === 'stack') return hideInStack(path.slice(1), text);
+    if (key === 'change') return inner === 'before' || inner === 'after' ? hideInStack(rest, text) : undefined;
+    if (key === 'serviceOption') return inner === 'app' ? HIDDEN : hidePasswords(text);
+    if (key === 'userOptions') return inner === 'set' ? hideInSet(text) : undefined;
+    if (key === 'steps') return hideInStep(scenario, path, text);
+    return PROSE.includes(String(key)) && !ownTexts.has(text) ? maskPasswords(text) : undefined;
   });
-  return paths;
 }
 
 /** Hides the secrets of one or several settings of `--set`. */
 export function hideInSet(pairs: string): string {
   return pairs.replace(PARAMETER_PAIR, (_all, before: string, name: string, value: string) => {
-    return before + hideInParameter(name, value);
+    return before + hideInSetting(['parameters', name], value);
   });
 }
 
-/** Undefined at a path that is for no secret. */
-function hideInScenario(scenario: object, path: TextPath, text: string): string | undefined {
-  const [key, inner, ...rest] = path;
-  if (key === 'clients' || (key === 'stack' && inner === 'clients')) return hideInClient(scenario, path, text);
-  if (key === 'stack') return hideInStack(path.slice(1), text);
-  if (key === 'change') return inner === 'before' || inner === 'after' ? hideInStack(rest, text) : undefined;
-  if (key === 'serviceOption') return inner === 'app' ? hideInText(text) : hideInUrl(text);
-  if (key === 'userOptions') return inner === 'set' ? hideInSet(text) : undefined;
-  return key === 'steps' ? hideInStep(scenario, path, text) : undefined;
-}
-
 function hideInClient(scenario: object, path: TextPath, text: string): string | undefined {
-  const [key = '', ...names] = listNames(path.slice(path.indexOf('clients') + 1));
-  if (key === 'url') return hideInUrl(text);
-  if (key === 'command') return hideInCommand(scenario, path, text);
-  if (key === 'stored') return hideInSql(text);
-  if (key === 'answer') return hideNamed(text);
-  return ['headers', 'env', 'body', 'settings'].includes(key) ? hideValue(names.at(-1) ?? '', text) : undefined;
+  const [key = '', ...names] = path.slice(path.indexOf('clients') + 1).filter((step) => typeof step === 'string');
+  const name = names.at(-1) ?? '';
+  if (key === 'command' || key === 'stored') return hideCommand(readCommand(scenario, path));
+  if (key === 'env' || (key === 'headers' && !PLAIN_HEADER.test(name))) return rememberVariable(name, text);
+  if (key === 'body' || key === 'settings') if (isSecretName(name)) return rememberVariable(name, text);
+  return ['url', 'body', 'settings', 'answer'].includes(key) ? hidePasswords(text) : undefined;
 }
 
 function hideInStep(scenario: object, path: TextPath, text: string): string | undefined {
-  const names = listNames(path);
+  const names = path.filter((step) => typeof step === 'string');
   if (names.includes('configure')) return hideInSetting(names.slice(names.indexOf('configure') + 1), text);
-  const key = names.at(-1) ?? '';
-  if (key === 'sql' || (key === 'undo' && readAt(scenario, [...path.slice(0, -1), 'sql']) !== undefined))
-    return hideInSql(text);
-  if (key === 'exec' || key === 'undo') return hideInCommand(scenario, path, text);
-  return names.includes('output') || names.includes('waitForLog') ? hideNamed(text) : undefined;
+  if (names.includes('expect') || names.includes('waitForLog')) return ownTexts.has(text) ? text : hidePasswords(text);
+  if (!['sql', 'exec', 'undo'].includes(names.at(-1) ?? '')) return undefined;
+  const command = readCommand(scenario, path);
+  if (ownTexts.has(command)) return text;
+  const isFirst = names.at(-1) === 'exec' && ['exec', 0].includes(path.at(-1) ?? '');
+  return [...(isFirst ? listPatronictlWords(command) : []), hideCommand(command)].join(' ');
 }
 
 /** A command is a script, or a list of words. */
-function hideInCommand(scenario: object, path: TextPath, text: string): string | undefined {
-  const [words, index] = [readAt(scenario, path.slice(0, -1)), path.at(-1)];
-  return Array.isArray(words) ? hideInWords(words.map(String))[Number(index)] : hideInText(text);
+function readCommand(scenario: object, path: TextPath): string {
+  return [readAt(scenario, typeof path.at(-1) === 'number' ? path.slice(0, -1) : path)].flat().join(' ');
 }
 
-function listNames(path: TextPath): string[] {
-  return path.filter((step) => typeof step === 'string');
+function hideCommand(command: string): string {
+  rememberCommand(command);
+  return HIDDEN;
 }
 
-function readAt(data: object, path: TextPath): unknown {
-  return path.reduce<unknown>((value, step) => Reflect.get(value as object, step), data);
+function hidePasswords(text: string): string {
+  return maskPasswords(text, rememberSecret);
 }

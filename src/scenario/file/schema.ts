@@ -136,6 +136,16 @@ const plainSchema = z.strictObject({
     .optional()
     .meta({ readOnly: true })
     .describe('What `--app` and `--url` said, for the command that repeats the run.'),
+  writtenIn: z
+    .string()
+    .optional()
+    .meta({ readOnly: true })
+    .describe('The file with the commands, SQL and secrets that a stored copy lacks: written by the harness.'),
+  originals: z
+    .string()
+    .optional()
+    .meta({ readOnly: true })
+    .describe('The id under which the state directory has those values: written by the harness.'),
   clientLimits: expectedClientsSchema
     .optional()
     .meta({ readOnly: true })
@@ -153,7 +163,7 @@ const plainSchema = z.strictObject({
   rounds: z
     .int({ error: 'expected a number of rounds: 3' })
     .min(1)
-    .max(20)
+    .max(20, 'expected at most 20 rounds')
     .default(1)
     .describe('How often the steps are carried out; between two rounds everything is healed and the cluster recovers.'),
   expect: expectSchema,

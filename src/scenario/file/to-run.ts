@@ -17,7 +17,7 @@ import type { FurtherSetting } from '../../cluster/components/patroni/further-se
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { UserOptions } from './user-options.js';
 import type { ConfigurationRecord } from './configuration-record.js';
-import { refuseMasked } from './refuse-masked.js';
+import { refuseMasked } from './stored.js';
 
 /** What a command line or a program may choose in the place of a scenario. */
 export interface Choices extends Chosen {

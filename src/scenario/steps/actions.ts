@@ -1,7 +1,6 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { ConfigPatch } from '../../cluster/components/patroni/change-config.js';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
-import { hideKnown } from '../../core/secrets/known.js';
 import type { RunContext } from '../faults/fault.js';
 import type { Injector } from '../faults/injector.js';
 import type { Journal } from '../faults/journal.js';
@@ -15,6 +14,7 @@ import type { CommandStep } from './command-step.js';
 import type { ConfigureStep } from './kinds/configure.js';
 import { runOnNode, type Commands } from './run-command.js';
 import { runConfigure } from './run-configure.js';
+import { maskMessage } from '../../core/secrets/mask.js';
 
 const LABEL_LENGTH = 70;
 
@@ -139,7 +139,7 @@ export class Actions {
   }
 
   private begin({ id, label, effect, isHealable }: ActionTraits, step: Pick<StepStage, 'name' | 'step' | 'node'>): Act {
-    const line = hideKnown(label).trim().replaceAll(/\s+/g, ' ');
+    const line = maskMessage(label).trim().replaceAll(/\s+/g, ' ');
     const short = line.length > LABEL_LENGTH ? `${line.slice(0, LABEL_LENGTH - 1)}…` : line;
     const known = { ...step, action: (this.count += 1), label: short, effect, unc: 0, src: `step:${step.name}` };
     const record = (

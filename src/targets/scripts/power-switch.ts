@@ -2,9 +2,8 @@ import { spawn } from 'node:child_process';
 import { leaveRunning } from '../../core/programs.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
-import { listArguments } from '../../core/secrets/commands.js';
-import { Mask } from '../../core/secrets/mask.js';
-import { maskPlaces, SECRET_NAME } from '../../core/secrets/places.js';
+import { listArguments, rememberCommand, rememberEnvironment } from '../../core/secrets/commands.js';
+import { maskOutput, rememberSecret } from '../../core/secrets/mask.js';
 
 /**
  * A host without power cannot undo anything. So a process of this machine switches it off, and on again when its input
@@ -18,6 +17,9 @@ const keepers = new Map<string, () => Promise<void>>();
 
 /** Runs the user's `off`, and sees to it that `on` follows. @throws Error with its output when it fails. */
 export function powerOff({ off, on }: { off: string; on: string }): Promise<void> {
+  [off, on].forEach(rememberCommand);
+  [off, on].flatMap(listArguments).forEach(rememberSecret);
+  rememberEnvironment(process.env);
   // `on` writes to a file: with the harness dead, a pipe would end it by SIGPIPE.
   const script = `log=$(mktemp); exec 2>&1 3>"$log"; ${KEEPER}; cat "$log"; rm -f "$log"`;
   const keeper = spawn('sh', ['-c', script, 'sh', off, on], { detached: true });
@@ -32,7 +34,7 @@ export function powerOff({ off, on }: { off: string; on: string }): Promise<void
         const [, said = '', code] = /^(.*)patroni-chaos-ended (\d+)\n/s.exec((output += text.toString())) ?? [];
         if (code === '0') resolve();
         else if (code !== undefined)
-          reject(new Error(`${name} failed (exit code ${code}): ${maskOutput(said.trim(), way === 'on' ? on : off)}`));
+          reject(new Error(`${name} failed (exit code ${code}): ${maskOutput(said.trim())}`));
       });
     });
     return within(ended, name, timeout('gracefulStop'));
@@ -42,15 +44,6 @@ export function powerOff({ off, on }: { off: string; on: string }): Promise<void
     return next('on');
   });
   return next('off');
-}
-
-/** The command runs on this machine, so it can also repeat a variable of ours. */
-function maskOutput(output: string, command: string): string {
-  const named: string[] = command.match(/(?<=\$\{?)\w+/g) ?? [];
-  const values = Object.entries(process.env).flatMap(([name, value = '']) =>
-    SECRET_NAME.test(name) || named.includes(name) ? value : [],
-  );
-  return new Mask().addSecrets([...listArguments(command), ...values]).maskOutput(maskPlaces(output));
 }
 
 /** Runs the user's command that switches a host on, once. @throws Error with its output when it fails. */

@@ -1,6 +1,6 @@
 import { hideArguments, listArguments } from '../../../core/secrets/commands.js';
 import { digestSecret, HIDDEN } from '../../../core/secrets/hidden.js';
-import { maskUrls, SECRET_NAME } from '../../../core/secrets/places.js';
+import { isSecretName, maskPasswords } from '../../../core/secrets/places.js';
 import { SCALAR_NAMES } from './dynamic-config.js';
 import { parameterNames } from './parameter-names.js';
 import { RECOVERY_PARAMETER } from './parameters.js';
@@ -51,7 +51,7 @@ function isPlain(path: Path): boolean {
  */
 export function maskDcsValue(key: string, value: string): string {
   const isConfig = key === 'config';
-  if (!isConfig && !value.startsWith('{')) return maskUrls(value);
+  if (!isConfig && !value.startsWith('{')) return maskPasswords(value);
   try {
     return JSON.stringify(mapScalars(JSON.parse(value), isConfig ? maskStoredSetting : maskMemberField));
   } catch {
@@ -73,7 +73,7 @@ function maskStoredSetting(path: Path, value: unknown): unknown {
 function maskMemberField([section, name = '']: Path, value: unknown): unknown {
   if (typeof value !== 'string') return value;
   if (section === 'pending_restart_reason') return maskParameter(name, value);
-  return section === 'tags' && SECRET_NAME.test(name) ? HIDDEN : maskUrls(value);
+  return section === 'tags' && isSecretName(name) ? HIDDEN : maskPasswords(value.replace(/(?<=:\/\/\S*\?)(?!application_name=)\S+/, HIDDEN));
 }
 
 /** The items of a list of scalars have the path of their list. */

@@ -2,7 +2,7 @@ import type { Writable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import type { Clock } from '../../../core/clock.js';
 import { lineWriter } from '../output.js';
-import type { Mask } from './secrets.js';
+import { maskOutput } from '../../../core/secrets/mask.js';
 
 const KEPT_LINES = 4000;
 const KEPT_CHARACTERS = 500;
@@ -29,10 +29,10 @@ export class ServiceLog {
   constructor(private readonly clock: Pick<Clock, 'now'>) {}
 
   /** A stream for one of its outputs. */
-  createWriter(mask: Mask): Writable {
+  createWriter(): Writable {
     const keep = (line: string): void => {
       if (line === '') return;
-      const shown = mask(stripVTControlCharacters(line)).slice(0, KEPT_CHARACTERS);
+      const shown = maskOutput(stripVTControlCharacters(line)).slice(0, KEPT_CHARACTERS);
       if (this.lines.push(shown) > KEPT_LINES) this.lines.shift();
       if (NOISE.test(shown)) return;
       const t = this.clock.now();

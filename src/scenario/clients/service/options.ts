@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { formatFlags } from '../../../core/shell.js';
-import { clientsOf, type Client, type WrittenClients } from '../schema.js';
+import { APP, clientsOf, type Client, type WrittenClients } from '../schema.js';
 
 /** `--app` and `--url`. */
 export interface ServiceOptions {
@@ -31,9 +31,11 @@ export function formatServiceOptions(scenario: {
 }): { serviceOptions?: string } {
   const { app, appUrl: url } = scenario.serviceOption ?? {};
   const allowCommands = clientsOf(scenario.clients).some(
-    (client) => startsLocally(client) && (client.command !== app || scenario.stack.project !== undefined),
+    (client) => startsLocally(client) && (client.name !== APP || app === undefined || scenario.stack.project !== undefined),
   );
-  const serviceOptions = formatFlags({ app, url, allowCommands });
+  // With :? the shell refuses the command while the variable is not set.
+  const options = [app !== undefined && '--app "${APP:?}"', formatFlags({ url, allowCommands })];
+  const serviceOptions = options.filter(Boolean).join(' ');
   return serviceOptions === '' ? {} : { serviceOptions };
 }
 

@@ -7,7 +7,7 @@ import { startProcess } from './process.js';
 
 async function runToEnd(command: string | string[]): Promise<{ how: string } & ReturnType<ServiceLog['quote']>> {
   const log = new ServiceLog({ now: () => 0 });
-  const how = await startProcess({ command, cwd: undefined, environment: {} }, () => log.createWriter(String)).ended;
+  const how = await startProcess({ command, cwd: undefined, environment: {} }, () => log.createWriter()).ended;
   return { how, ...log.quote() };
 }
 
@@ -32,7 +32,7 @@ it.each([
 ])('quotes the line with which %s ended, and no earlier error', (_what, fatal, rest) => {
   let nowMs = 0;
   const log = new ServiceLog({ now: () => nowMs });
-  const output = log.createWriter(String);
+  const output = log.createWriter();
   output.write('ERROR: Error with notify listener (trying again)\n');
   nowMs = 3000;
   output.write(`${fatal}\n${rest}\n`);

@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { buildRequest, sendRequest, takeId, type Answer } from './request.js';
 import type { ServiceKeys } from './schema.js';
-import { createMask } from './secrets.js';
+import { rememberServiceSecrets } from './secrets.js';
 
 async function ask(listener: RequestListener, keys: ServiceKeys = {}, timeoutMs = 60_000): Promise<Answer> {
   const server = createServer(listener).listen(0, '127.0.0.1');
@@ -14,7 +14,8 @@ async function ask(listener: RequestListener, keys: ServiceKeys = {}, timeoutMs 
   const via = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   const service = { url: `http://localhost:${via.port}/`, ...keys };
   const variables = { SHOP: 'a/very"secret' };
-  const options = { via, timeoutMs, status: keys.status, answer: keys.answer, mask: createMask(service, variables) };
+  rememberServiceSecrets(service, variables);
+  const options = { via, timeoutMs, status: keys.status, answer: keys.answer };
   return sendRequest(buildRequest(service, variables, 7), { ...options, signals: [] });
 }
 

@@ -6,9 +6,9 @@ import type { Endpoint } from '../../../core/http.js';
 import { formatDuration } from '../../../core/units.js';
 import type { ClientWrite } from '../../../history/client.js';
 import type { ServiceKeys } from './schema.js';
-import type { Mask } from './secrets.js';
 import { expandVariables, ID } from './template.js';
 import type { Variables } from './variables.js';
+import { maskOutput } from '../../../core/secrets/mask.js';
 
 export interface ServiceRequest {
   url: URL;
@@ -25,7 +25,6 @@ interface SendOptions extends Pick<ServiceKeys, 'status' | 'answer'> {
   /** Where to connect in the place of the URL's host: the published port of a container. */
   via?: Endpoint | undefined;
   timeoutMs: number;
-  mask: Mask;
   /** Each ends the request as `unanswered`. */
   signals: readonly AbortSignal[];
 }
@@ -80,7 +79,7 @@ export function buildRequest(service: ServiceKeys, variables: Variables, id: num
 
 /** Sends a request once, on a connection of its own, and follows no redirect. Never rejects. */
 export async function sendRequest({ url, body, ...head }: ServiceRequest, options: SendOptions): Promise<Answer> {
-  const { via, timeoutMs, mask } = options;
+  const { via, timeoutMs } = options;
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), timeoutMs);
   const signal = AbortSignal.any([...options.signals, late.signal]);
@@ -99,24 +98,24 @@ export async function sendRequest({ url, body, ...head }: ServiceRequest, option
       return { outcome: 'indeterminate', code: 'TIMEOUT', message: `no answer within ${formatDuration(timeoutMs)}` };
     const { code = 'ERROR' } = error as NodeJS.ErrnoException;
     const outcome = NEVER_SENT.includes(code) ? 'rejected' : 'indeterminate';
-    return { outcome, code, message: mask(messageOf(error)).trim() || code };
+    return { outcome, code, message: maskOutput(messageOf(error)).trim() || code };
   } finally {
     clearTimeout(timer);
   }
 }
 
-async function readAnswer(response: IncomingMessage, { status: wanted, answer, mask }: SendOptions): Promise<Answer> {
+async function readAnswer(response: IncomingMessage, { status: wanted, answer }: SendOptions): Promise<Answer> {
   let text = '';
   for await (const chunk of response.setEncoding('utf8')) if (text.length < READ_CHARACTERS) text += String(chunk);
   const status = response.statusCode ?? 0;
   const isSuccess = wanted === undefined ? status < 300 : [wanted].flat().includes(status);
   if (isSuccess && isGoodBody(text, answer)) return { outcome: 'ok' };
   if (isSuccess) {
-    const message = `HTTP ${status} with a bad body: ${summarizeBody(mask(text)) || 'no text'}`;
+    const message = `HTTP ${status} with a bad body: ${summarizeBody(maskOutput(text)) || 'no text'}`;
     return { outcome: 'indeterminate', code: 'BAD_BODY', message };
   }
   const { location } = response.headers;
-  const detail = location === undefined ? mask(text) : `a redirect to ${mask(location).replace(/\?.*/, '')}`;
+  const detail = location === undefined ? maskOutput(text) : `a redirect to ${maskOutput(location).replace(/\?.*/, '')}`;
   const message = `HTTP ${status}: ${summarizeBody(detail) || (STATUS_CODES[status] ?? 'no text')}`;
   // An error may follow a commit, so no status proves that nothing was written.
   return { outcome: 'indeterminate', code: `HTTP_${status}`, message, status };

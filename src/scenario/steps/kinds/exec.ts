@@ -4,7 +4,6 @@ import { commandShape, commandTraits } from '../command-step.js';
 import { allOf, defineStep } from '../define-step.js';
 import { expectedOutcomeSchema } from '../expected-outcome.js';
 import { textSchema } from '../fields.js';
-import { hideInWords } from '../../../core/secrets/input.js';
 
 // YAML would turn the 0755 of a chmod into 755, so numbers are refused.
 const wordSchema = z.string({ error: 'expected a string, so put it in quotes' });
@@ -22,9 +21,8 @@ export const exec = defineStep({
     ...commandShape,
   }),
   traits: (step) => {
-    const label = hideInWords([step.exec].flat()).join(' ');
-    const addOns = /\bedit-config\b/.test(label) ? { dynamicDefaults: true } : {};
-    return commandTraits(step, { label, needsPatroni: false, addOns });
+    const addOns = /\bedit-config\b/.test(String(step.exec)) ? { dynamicDefaults: true } : {};
+    return commandTraits(step, step.exec, { needsPatroni: false, addOns });
   },
   run: async (step, runner) => {
     const action = await runner.action();

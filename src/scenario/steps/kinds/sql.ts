@@ -5,7 +5,6 @@ import { allOf, defineStep } from '../define-step.js';
 import { expectedOutcomeSchema } from '../expected-outcome.js';
 import { textSchema } from '../fields.js';
 import type { NodeRef } from '../../../infra/remote/remote.js';
-import { hideInSql } from '../../../core/secrets/input.js';
 
 const SQLSTATE = 'expected a SQLSTATE of five characters, in quotes: "08006"';
 const sqlstateSchema = z.union(
@@ -23,7 +22,7 @@ export const sql = defineStep({
     undo: textSchema.optional().describe('Statements for the heal.'),
     ...commandShape,
   }),
-  traits: (step) => commandTraits(step, { label: hideInSql(step.sql), needsPatroni: true }),
+  traits: (step) => commandTraits(step, step.sql, { needsPatroni: true }),
   run: async (step, runner) => {
     const action = await runner.action();
     const { topology, credentials } = action.cluster;

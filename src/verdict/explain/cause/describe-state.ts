@@ -47,6 +47,7 @@ export function describeState(state: State): SeenState {
     ...describeDcs(state),
     ['leader key', holder === undefined ? 'not seen' : (holder ?? `none; ${leader} had it last`), holder === undefined],
     ['sync key', use === 'write' && describeSyncKey(state), holder === undefined],
+    ['standbys', use === 'write' && describeNamedStandbys(state)],
     ...describeNodes(state),
     ...describeRouters(state).map(([of, text]): Rows[number] => [of, text, isDown]),
     ['clients', describeClients(state), isDown && !isErrorOfRunningServer(mostFailed[0]?.code)],
@@ -95,6 +96,13 @@ function describeSyncKey(state: State): string | undefined {
     ?.split(/[\s(),"]+/)
     .some((name) => facts.patroniNodes.includes(name) && !key.standbys.includes(name));
   return awaitsOther ? `${named}, but synchronous_standby_names is “${value}”` : named;
+}
+
+/** Without synchronous_mode there is no sync key, and commits wait for the standbys that were named by hand. */
+function describeNamedStandbys(state: State): string | undefined {
+  if (state.answer?.kind !== 'commits-hang' || findSyncKey(state.facts, state.atMs)?.leader) return undefined;
+  const value = findStandbyNames(state);
+  return value && `synchronous_standby_names is “${value}”`;
 }
 
 /** The value that the leader's PostgreSQL has logged last; undefined if it may have changed without a line. */

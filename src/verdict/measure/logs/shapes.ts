@@ -1,4 +1,5 @@
 import type { Facts } from '../events/facts.js';
+import { HIDDEN } from '../../../core/secrets/hidden.js';
 
 /** A shape ends here, since the history cuts a message at a fixed length, wherever its numbers have moved that. */
 const LONGEST_SHAPE = 160;
@@ -13,6 +14,8 @@ const NUMBER =
   /\b[\dA-F]+\/[\dA-F]+\b|-?\b0x[\da-f]+|\b(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,}\b|-?\d+(?:[.:,T+-]\d+)*(?:[mµn]?s\b|Z\b)?/gi;
 /** The one number that changes what a message means. */
 const SUCCESS = /(?<=code[= ]|exited with )0\b/g;
+/** The table of usual shapes does not have the value at the end of these messages. */
+const LAST_VALUE = /(?<=(?:"primary_\w+" changed to|broken by|got packet|Command line:|'#MB' to) )["'].*/;
 const LIST = /#(?:'?, ?'?#)+/g;
 
 /** Reduces a message to its shape: its words without numbers, addresses, paths and the names of the run's nodes. */
@@ -32,7 +35,7 @@ export function createShaper({ start }: Pick<Facts, 'start'>): Shaper {
       .replaceAll(PATH, '#')
       .replaceAll(HOST, '#')
       .replaceAll(NO_NAME, '#');
-    const shape = words.replaceAll(node, '#').replaceAll(NUMBER, '#').replaceAll(LIST, '#').slice(0, LONGEST_SHAPE);
+    const shape = words.replaceAll(node, '#').replaceAll(NUMBER, '#').replaceAll(LIST, '#').replace(LAST_VALUE, HIDDEN).slice(0, LONGEST_SHAPE);
     shapes.set(message, shape);
     return shape;
   };

@@ -1,7 +1,4 @@
-import { HIDDEN } from '../../core/secrets/hidden.js';
-import { maskPlaces } from '../../core/secrets/places.js';
-import { tagOf } from './log-tags.js';
-import { cutAtValue } from './quoted-text.js';
+import { HIDDEN } from './hidden.js';
 
 /**
  * Cuts PostgreSQL's messages where they may quote a statement or a value. We know those places only in English, so a
@@ -28,19 +25,36 @@ const KNOWN_DETAIL = /^(?:The failed \w+ command was: |Key \([^=]*\)=\[hidden\]$
 const DETAIL_VALUE = /(?:["'(]|(?<=: )(?!\d)).*/s;
 /** A row of logical replication, which the server's own messages have too. */
 const ROW = /((?:\) ?= ?|\b(?:row|tuple|contains|identity(?: full)?) ))\(.*/s;
+/** What PostgreSQL, pgaudit and auto_explain put before a statement or its values. */
+const STATEMENT =
+  /(\b(?:statement|STATEMENT|QUERY|CONTEXT|AUDIT|[Pp]arameters|Query Text|process was running|(?:execute|parse|(?<!could not )bind) [^:]{1,80}): |\bLINE \d+: |Failing row contains |\bKey \([^=]*\)=).*/s;
+/** Where PostgreSQL quotes a value, and not a name. A number and a toggle are no secret. */
+const VALUE = /((?::|near|value) )(?!"(?:\d{1,6}[a-zA-Z]{0,3}|on|off)"$)".*|(?<!\w)'.*|\$[A-Za-z_]*\$.*/s;
 
-/** Returns a message without what it may quote. `isOfClient`: it is, or belongs to, the answer to a statement. */
-export function cutServerMessage(level: string, message: string, isOfClient: boolean): string {
+/**
+ * Returns a message without what it may quote. `isOfClient`: it is, or belongs to, the answer to a statement.
+ * `isKnown`: the caller has recognized it as an English message.
+ */
+export function cutServerMessage(level: string, message: string, isOfClient: boolean, isKnown = false): string {
   if (message === '') return message;
-  // With log_error_verbosity = verbose, the SQLSTATE comes first.
-  const [, code, rest] = /^((?=\w*\d)[\dA-Z]{5}: )(.*)/s.exec(message) ?? [];
-  if (code !== undefined && ENGLISH_LEVEL.test(level)) return code + cutServerMessage(level, rest ?? '', isOfClient);
   if (!ENGLISH_LEVEL.test(level)) return TRANSLATED_LEVEL.test(level) ? keepFirstWords(message) : HIDDEN;
-  if (!isEnglish(message)) return keepFirstWords(message);
-  const text = message.replace(ROW, `$1${HIDDEN}`);
+  // With log_error_verbosity = verbose, the SQLSTATE comes first.
+  const [, code, rest = ''] = /^((?=\w*\d)[\dA-Z]{5}: )(.*)/s.exec(message) ?? [];
+  if (code !== undefined) return code + cutServerMessage(level, rest, isOfClient, isKnown);
+  if (!isEnglish(message, isKnown)) return keepFirstWords(message);
+  const text = message.replace(ROW, `$1${HIDDEN}`).replace(STATEMENT, `$1${HIDDEN}`);
   if (!isOfClient || KNOWN_DETAIL.test(text)) return text;
   if (level === 'DETAIL' || level === 'HINT') return text.replace(DETAIL_VALUE, HIDDEN);
-  return cutAtUnknownQuote(cutAtValue(maskPlaces(text)));
+  return cutAtUnknownQuote(text.replace(VALUE, `$1${HIDDEN}`));
+}
+
+/** The same for the errors that psql or pgbench has printed, which quote the statement. */
+export function cutClientMessages(text: string): string {
+  return text
+    .replaceAll(/^(LINE \d+: ).*/gm, `$1${HIDDEN}`)
+    .replaceAll(/(\p{Lu}{4,}): {2}(.*?)(?=\n\p{Lu}{4,}(?: \d+:|: {2})|\s*$)/gsu, (_all, level: string, message: string) => {
+      return `${level}:  ${cutServerMessage(level, message, true)}`;
+    });
 }
 
 function cutAtUnknownQuote(text: string): string {
@@ -50,9 +64,9 @@ function cutAtUnknownQuote(text: string): string {
   return value ? text.slice(0, value.index) + HIDDEN : text;
 }
 
-function isEnglish(message: string): boolean {
+function isEnglish(message: string, isKnown: boolean): boolean {
   const [start = ''] = message.replaceAll(/"[^"]*"|\([^)]*\)|'.*/gs, '').split(/: /);
-  return !FOREIGN_QUOTE.test(message) && (ENGLISH.test(start) || tagOf(start) !== null);
+  return !FOREIGN_QUOTE.test(message) && (isKnown || ENGLISH.test(start));
 }
 
 function keepFirstWords(message: string): string {
