@@ -37,6 +37,7 @@ import { shortenHelp, shortenMainHelp, formatExitCodes } from './help-text.js';
 import { fitMessage } from './messages.js';
 import { addConfigOptions } from './options/config-options.js';
 import type { StackOptions } from '../commands/request/parts.js';
+import { requireReplaceable } from '../core/replaceable.js';
 
 // Each command's module is loaded when called: loading all of them takes longer than most commands run.
 const EXIT_CODES = formatExitCodes({
@@ -64,7 +65,11 @@ export function program(finish: (result: CommandResult) => void): Command {
     <A extends unknown[]>(work: (...args: A) => Promise<CommandResult>) =>
     async (...args: A) => {
       // From here on, no message repeats a secret of the command line. Commander passes the command last.
-      (await import('../commands/request/mask-options.js')).maskOptions((args.at(-1) as Command).opts());
+      const options = (args.at(-1) as Command).opts<Partial<Record<'junit' | 'sarif' | 'output', string>>>();
+      (await import('../commands/request/mask-options.js')).maskOptions(options);
+      requireReplaceable(options.junit, 'JUnit file', '--junit');
+      requireReplaceable(options.sarif, 'SARIF file', '--sarif');
+      requireReplaceable(options.output, 'stack file', '--output');
       finish(await work(...args));
     };
   const cli = new Command('patroni-chaos')

@@ -201,3 +201,6 @@ function ask(
     asked.end(body);
   });
 }
+
+/** Tells the socket of a tunnel from libpq's `host`, which names the folder of a socket. */
+export const TUNNEL_SUFFIX = '.sock';

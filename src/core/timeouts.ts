@@ -86,5 +86,6 @@ export function adaptTimeouts(tasksPerCore: number): void {
 export function timeout(name: TimeoutName): number {
   const given = Number(process.env['PATRONI_CHAOS_TIMEOUT_FACTOR']);
   if (!(Number.isFinite(given) && given > 0)) return TABLE[name] * (STRETCHED.includes(name) ? slowdown : 1);
-  return TABLE[name] * (OF_ENGINE.includes(name) ? Math.max(1, given) : given);
+  // execa refuses a fraction.
+  return Math.ceil(TABLE[name] * (OF_ENGINE.includes(name) ? Math.max(1, given) : given));
 }

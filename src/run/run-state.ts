@@ -46,6 +46,8 @@ export interface RunOptions extends ResolvedStack, UserProject, ServiceConsent {
   /** Aborted with the reason when the user stops the run. */
   signal: AbortSignal;
   stateListener?: StateListener | undefined;
+  /** Tells the user of a risk before the run takes it. */
+  warn?: ((text: string) => void) | undefined;
   /** Called with every event as it is recorded. */
   onEvent?: (event: HistoryEvent) => void;
 }

@@ -40,7 +40,7 @@ import { observeAndLoad } from './load/observe-and-load.js';
 import { PARTS } from './parts/registry.js';
 import { allowanceForData } from './data/database.js';
 import { startActions } from './steps/start-actions.js';
-import { requireCommandsAllowed, requireServicesAllowed } from '../scenario/file/commands.js';
+import { requireCommandsAllowed, requireRoleForServices, requireServicesAllowed } from '../scenario/file/commands.js';
 import { NoClusterError, weighNoCluster } from '../targets/stack/no-cluster.js';
 import { protectState } from './state/protect.js';
 import { keepApart } from './state/keep-apart.js';
@@ -174,6 +174,7 @@ class Run implements RunState {
     requireVersions(this.options);
     requireHazard(scenario, settings.packages);
     requireServicesAllowed(scenario, this.options);
+    if (project?.lacksRole) requireRoleForServices(scenario);
     await requireFit(scenario);
     const protection = project && (await protectState(this, project));
     const readNewLeader = project && protection && followNewLeaders(this, project, protection.before);

@@ -44,8 +44,8 @@ describe('report of folders of runs', () => {
   ])('replaces no %s that is not our index (%#), and writes neither file', async (name, text) => {
     makeRun('one/leader-kill/1');
     writeFileSync(join(root, name), text);
-    await expect(reportCommand([join(root, 'one')], { out: root })).rejects.toMatchObject({ code: 'INDEX_NOT_OURS' });
-    await expect(writeOverview([], { indexIn: root })).rejects.toMatchObject({ code: 'INDEX_NOT_OURS' });
+    await expect(reportCommand([join(root, 'one')], { out: root })).rejects.toMatchObject({ code: 'FILE_NOT_OURS' });
+    await expect(writeOverview([], { indexIn: root })).rejects.toMatchObject({ code: 'FILE_NOT_OURS' });
     expect(readdirSync(root).sort()).toEqual([name, 'one']);
     expect(readFileSync(join(root, name), 'utf8')).toBe(text);
   });

@@ -19,6 +19,7 @@ import {
   type Round,
 } from './campaign.js';
 import { foldVerdicts } from '../../verdict/checks/fold.js';
+import { explainRetraction } from '../../verdict/report/retracted.js';
 
 /** Derives all results from a campaign's rounds. Pure: the same rounds always give the same result. */
 export function analyse(
@@ -64,7 +65,20 @@ export function analyse(
     ...ending,
   };
   const { headline, details } = summarizeCampaign({ ...result, cells });
-  return { ...result, headline, details };
+  const retraction = result.verdict === 'pass' ? findRetraction(result) : undefined;
+  if (retraction === undefined) return { ...result, headline, details };
+  return { ...result, verdict: 'inconclusive', retraction, headline: `Repeat this campaign. ${retraction}`, details };
+}
+
+function findRetraction(result: Omit<CampaignResult, 'headline' | 'details'>): string | undefined {
+  return explainRetraction({
+    ...result,
+    isStrict: result.cells.some(({ settings }) => settings['synchronousModeStrict'] === true),
+    hasService: result.serviceOptions !== undefined,
+    hasSeveralRoutes: (result.routes?.length ?? 0) > 1,
+    isBusyCampaign: result.counts.busy > 0,
+    hasBaseline: Boolean(result.comparison),
+  });
 }
 
 /**

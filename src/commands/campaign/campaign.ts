@@ -435,6 +435,8 @@ export interface CampaignResult extends Campaign {
   /** Where several hosts ran the rounds. */
   hosts: HostComparison[];
   comparison: Comparison | null;
+  /** Why a later release has retracted its pass. Its verdict is then inconclusive. */
+  retraction?: string;
   /** The error that ended it early. Scripts take a key `error` for the sign of a command without a result. */
   stoppedBy?: string;
   /** Why the file of --save-baseline was not written. */

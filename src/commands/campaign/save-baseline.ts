@@ -8,6 +8,7 @@ import { DEFAULT_MAX_REGRESSION, type MaxRegression } from './regression.js';
 import { LEAST_FOR_COMPARISON } from './sample-size.js';
 import { readCampaign } from './store.js';
 import { campaignSchema, type Campaign, type CampaignResult, type Cell } from './campaign.js';
+import { requireReplaceable } from '../../core/replaceable.js';
 
 const DEFAULT_FILE = join('reports', 'baseline.json');
 const DEFAULT_FOLDER = join('reports', 'baselines');
@@ -19,14 +20,15 @@ export function locateBaseline(path: string, { scenario, among }: Campaign): str
 
 /**
  * Resolves and checks the file of --save-baseline before the first round; null without the option.
- * @throws UsageError `BASELINE_TAKEN` if the file holds another scenario or no campaign.
+ * @throws UsageError `BASELINE_TAKEN` if the file holds another scenario; and as requireReplaceable.
  */
 export async function writableBaseline(asked: string | true | undefined, campaign: Campaign): Promise<string | null> {
   if (asked === undefined) return null;
   const { scenario, among } = campaign;
   const byDefault = among === undefined ? DEFAULT_FILE : DEFAULT_FOLDER;
   const file = locateBaseline(asked === true ? byDefault : asked, campaign);
-  if (existsSync(file)) {
+  requireReplaceable(file, 'baseline', '--save-baseline');
+  if (existsSync(file) && statSync(file).size > 0) {
     const there = await readCampaign(file);
     if (there.scenario !== scenario) {
       throw new UsageError(`${file} is the baseline of ${there.scenario}, not of ${scenario}`, {

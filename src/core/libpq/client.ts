@@ -1,8 +1,10 @@
+import { Socket } from 'node:net';
 import pg from 'pg';
 import { passwordFor, type Connection } from './connection.js';
 import type { Security } from './security.js';
 import { overEither, transportsOf } from './transport.js';
 import { applyCheck } from './server-check.js';
+import { TUNNEL_SUFFIX } from '../http.js';
 
 /** Error code: the server asks for a password and none was given. */
 export const NO_PASSWORD = 'NO_PASSWORD';
@@ -19,6 +21,7 @@ export class Client extends pg.Client {
   constructor({ security, ssl = false, ...others }: Config = {}) {
     const config = {
       ...others,
+      ...(others.host?.startsWith('/') && others.host.endsWith(TUNNEL_SUFFIX) && throughTunnel(others.host, others)),
       ssl: typeof ssl === 'object' ? applyCheck(ssl) : ssl,
       sslnegotiation: ssl && security?.isDirectTls ? ('direct' as const) : ('postgres' as const),
       enableChannelBinding: ssl !== false && security !== undefined && security.channelBinding !== 'disable',
@@ -33,6 +36,17 @@ export class Client extends pg.Client {
     this.on('error', () => undefined);
     if (security) guardLogin(this.connection, security, ssl !== false);
   }
+}
+
+/** pg would take the path for a folder. The server at the other end sees TCP, so pg has to speak as it does over TCP. */
+function throughTunnel(path: string, config: pg.ClientConfig): pg.ClientConfig {
+  const stream = (): Socket => {
+    const socket = (config.stream?.() ?? new Socket()) as Socket;
+    const connectTo = socket.connect.bind(socket);
+    socket.connect = () => connectTo(path);
+    return socket;
+  };
+  return { host: '127.0.0.1', stream };
 }
 
 /** Ends a login that require_auth or channel_binding forbid, before pg answers with the password. */

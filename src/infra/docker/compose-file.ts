@@ -108,13 +108,18 @@ export function maskComposeError(stderr: string): string {
   return reason.replace(/"(?![\w.-]*").*/, '…');
 }
 
+/** What `docker compose` says without the plugin. */
+export const LACKS_COMPOSE = /is not a docker command|unknown (?:command|shorthand flag|flag: --project-name)/;
+
+export function describeMissingCompose(): EnvironmentError {
+  const hint = 'Run "patroni-chaos setup", or install Docker Compose v2: "docker compose version" must answer.';
+  return new EnvironmentError('Docker Compose v2 is missing', { code: 'COMPOSE_MISSING', hint });
+}
+
 /** The error has no cause, since that would have the output: the project with all its variables. */
 function refused(path: string, failure: unknown): Error {
   const words = lastOutputLines(failure, Infinity);
-  if (/ENOENT|is not a docker command|unknown (?:command|shorthand flag)/.test(words)) {
-    const hint = 'Run "patroni-chaos setup", or install Docker Compose v2: "docker compose version" must answer.';
-    return new EnvironmentError('Docker Compose v2 is missing', { code: 'COMPOSE_MISSING', hint });
-  }
+  if (words.includes('ENOENT') || LACKS_COMPOSE.test(words)) return describeMissingCompose();
   return new UsageError(`${path} is not a compose file that Docker Compose accepts: ${maskComposeError(words)}`, {
     code: 'COMPOSE_FILE',
     hint: `${commandFor(path)} config shows the same. Does it need variables, or a .env file beside it?`,

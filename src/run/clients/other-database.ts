@@ -11,7 +11,7 @@ export function describeOtherDatabase({ command, image, stored }: Client, reques
         "`env: { MY_DB_URL: '${DATABASE_URL}' }` in a file of clients."
       : 'Give the URL of a service that connects to this cluster, or have --app start one: it gets DATABASE_URL.',
     stored === undefined &&
-      'If it connects later, raise its key `startTimeout`. If its URL needs no database, set `cached: true`.',
+      'If it writes in the background, give a `stored` query. If it connects later, raise its key `startTimeout`. If its URL needs no database, set `cached: true`.',
   ]
     .filter(Boolean)
     .join(' ');

@@ -1,4 +1,4 @@
-import { endpointsOf, hasPooler, type ClusterRoute } from '../../cluster/components/routers.js';
+import { endpointsOf, type ClusterRoute } from '../../cluster/components/routers.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
@@ -109,7 +109,7 @@ export class Service implements ClientProgram {
     rememberServiceSecrets(client, process.env);
     rememberSecret(stack.cluster.credentials.app);
     run.cleanup.add('the log of a service', () => this.writeLog());
-    const use = client.stored === undefined && !client.cached ? await this.watchDatabaseUse(stack) : undefined;
+    const use = client.stored === undefined && !client.cached ? await this.watchDatabaseUse() : undefined;
     const createOutput = (): ReturnType<ServiceLog['createWriter']> => log.createWriter();
     this.started = await startService(run, { service: client, stack, route, createOutput });
     run.cleanup.add('the requests to a service', () => {
@@ -209,12 +209,9 @@ export class Service implements ClientProgram {
     return `had no success at ${url} within ${formatDuration(clock.now() - startMs)} (${this.lastError})`;
   }
 
-  private async watchDatabaseUse({ cluster }: ReadyStack): Promise<DatabaseUse> {
+  private async watchDatabaseUse(): Promise<DatabaseUse> {
     const use = await DatabaseUse.open(Object.values(this.members));
     this.run.cleanup.add('the sessions that watch a service', () => use.close());
-    // A service that runs already has its sessions by now, and a pooler hands old ones to a new client.
-    const isStarted = (this.client.command ?? this.client.image) !== undefined;
-    if (isStarted && !hasPooler(cluster)) await use.ignorePresentSessions();
     return use;
   }
 
@@ -226,7 +223,7 @@ export class Service implements ClientProgram {
     const pace = { waitMs: this.startTimeoutMs / 2, intervalMs: this.intervalMs, signal, isOver: () => this.isOver };
     this.usedDatabase = await use.observe(() => this.send(takeId()), pace);
     if (this.usedDatabase) return undefined;
-    return `does not use the test cluster: it sent no statement there within ${formatDuration(clock.now() - startMs)}`;
+    return `does not use the test cluster: no statement there followed its requests within ${formatDuration(clock.now() - startMs)}`;
   }
 
   /** Returns the problem, if its query does not list the last acknowledged write in time. */

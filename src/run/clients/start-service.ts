@@ -24,6 +24,7 @@ import { joinNetwork } from '../load/start-client.js';
 import type { ReadyStack } from '../parts/part.js';
 import type { RunState } from '../run-state.js';
 import { locateService } from './check-service.js';
+import { openPorts } from './service-ports.js';
 
 const AUTHORITY_IN_IMAGE = 'patroni-chaos-ca.crt';
 
@@ -47,7 +48,8 @@ export async function startService(run: RunState, plan: ServicePlan): Promise<St
     return startContainer(run, plan, { image, command, network, environment }, authority);
   }
   if (command === undefined) return undefined;
-  const environment = buildEnvironment(service, await addAuthority(login, stack.cluster, run));
+  const hosts = await openPorts(run, service.name, login.hosts);
+  const environment = buildEnvironment(service, await addAuthority({ ...login, hosts }, stack.cluster, run));
   const started = startProcess({ command, cwd, environment }, createOutput);
   run.cleanup.add('a service', started.stop);
   return started;

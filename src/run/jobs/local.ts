@@ -116,8 +116,9 @@ export class LocalExecutor implements Executor {
     const directory = job.createDirectory?.(isRepeat);
     const view = await openView?.(job);
     try {
+      const warn = (text: string): void => (view ? view.line(text) : this.context.log(text));
       const onEvent = view ? { onEvent: view.event } : {};
-      const outcome = await this.carryOut({ ...job, ...where, ...onEvent, directory, signal });
+      const outcome = await this.carryOut({ ...job, ...where, ...onEvent, directory, signal, warn });
       // In full, with the last log lines of a node that did not come up; the summary has only the first line.
       const isInSummary = outcome.result.interrupted || outcome.result.noCluster !== undefined;
       if (outcome.failure && !isInSummary) view?.line(`error: ${outcome.failure.message}`);

@@ -5,7 +5,7 @@ import { messageOf, UsageError } from '../../core/errors.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
 import type { Found, FoundRun } from '../../verdict/report/run-index/run-index.js';
-import { describeRetractedRun } from '../../verdict/report/retracted.js';
+import { applyRetraction } from '../../verdict/report/retracted.js';
 import type { LoadedScenario } from '../../scenario/file/load.js';
 import { profileName } from '../../cluster/topology/profile.js';
 import { directoryName } from './directory.js';
@@ -35,9 +35,8 @@ export async function findRuns(folders: readonly string[], from: string): Promis
 /** A pass that a later release has retracted proves nothing. */
 function markRetracted(found: Found): Found {
   if (!('result' in found)) return found;
-  const cause = describeRetractedRun(found.result);
-  if (cause === undefined) return found;
-  return { ...found, isRetracted: true, result: { ...found.result, verdict: 'inconclusive', cause, act: null } };
+  const result = applyRetraction(found.result);
+  return result.isRetracted ? { ...found, isRetracted: true, result } : found;
 }
 
 /** As `findRuns` for one folder, which may have no run or not exist. The older runs of a scenario come first. */

@@ -11,6 +11,7 @@ import { loadScenarioFile } from '../../scenario/file/load.js';
 import { writeReports } from './reports.js';
 import { maskScenario } from '../../scenario/file/mask.js';
 import { parseDirectoryName } from './directory.js';
+import { applyRetraction } from '../../verdict/report/retracted.js';
 
 interface Rejudged {
   result: RunResult;
@@ -40,10 +41,10 @@ export async function rejudge(directory: string): Promise<Rejudged> {
   const named = parseDirectoryName(basename(await realpath(directory)));
   const began = events.some(({ kind }) => kind === 'run-start');
   return {
-    result: {
+    result: applyRetraction({
       ...judge(scenario, events, packageVersion()),
       ...(began ? {} : { ...named, ...(await storedStart(directory)) }),
-    },
+    }),
     events,
   };
 }

@@ -50,6 +50,7 @@ const storedSchema = z.object({
   startedAt: z.iso.datetime(),
   verdict: z.enum(['pass', 'fail', 'inconclusive', 'error']),
   headline: z.string(),
+  retraction: z.string().optional(),
   harnessVersion: z.string().optional(),
   recordedBy: z.array(z.string().nullable()).optional(),
   versions: z.object({ patroni: z.string(), postgresql: z.string() }).catchall(z.string()).nullable(),
@@ -94,7 +95,7 @@ export async function summarizeCampaign(directory: string): Promise<CampaignSumm
   for (const [index, cell] of stored.cells.entries()) {
     const analysis = stored.analysis[index];
     const verdict = findVerdict(stored, cell, analysis);
-    const retraction = verdict === 'pass' ? findRetraction(stored, cell, analysis) : undefined;
+    const retraction = verdict === 'pass' ? findRetraction(stored, cell, analysis) : stored.retraction;
     const find = (name: string) => analysis?.distributions.find(({ measure }) => measure === name);
     const isOfCuts = find('harmlessCut') !== undefined;
     const found = find('harmlessCut') ?? find('writeOutage');

@@ -16,6 +16,9 @@ import { reconfigure } from '../config/reconfigure.js';
 import { eachSite } from '../../cluster/components/sites.js';
 import { stamp, type RunState } from '../run-state.js';
 import { createLogSaver } from './save-log.js';
+import { openSuperuserSession } from '../load/superuser-session.js';
+import { requireNoSubscriber } from '../../scenario/workload/subscribers.js';
+import { retry } from '../../core/wait.js';
 
 /**
  * Returns a shared stack, renewed if it was used, or a stack of its own, which is released last. `onRunning` gets it
@@ -35,6 +38,8 @@ export async function obtainStack(
   run.record({ ...runStartOf(run.options, stack, run.startedAt), ...stamp(run, 'runner') });
   if (!stack.used) await changeBeforeLoad(run, stack.cluster);
   const targets = targetsOf(stack.cluster, scenario.stack.routes);
+  // The subscriber that a stack has of its own is meant to get the tables.
+  if (attach && targets.consumers.length === 0) await requireSafeTables(targets);
   await withoutApplyDelay(settings, targets, async (hasDelay) => {
     if (stack.used) await renewStack(requireDocker(engine), stack.cluster, { settings, targets, hasOtherClients }, run);
     else await createTables(targets);
@@ -43,6 +48,22 @@ export async function obtainStack(
   // Patroni promotes no replica before it has named the synchronous standbys, which takes two HA cycles.
   if (!stack.used && settings.synchronousMode !== false) await awaitWhole(stack.cluster, run.signal);
   return stack;
+}
+
+/** The user may have made publications on the stack of `up`. @throws as requireNoSubscriber */
+async function requireSafeTables(targets: Targets): Promise<void> {
+  const sessions = Object.keys(targets.direct).map((node) => openSuperuserSession(targets, node));
+  try {
+    await requireNoSubscriber({
+      database: Object.values(targets.direct)[0]?.database ?? '',
+      schemas: ['patroni_chaos'],
+      query: async (text) =>
+        (await Promise.all(sessions.map((one) => retry('the publications and slots', () => one.query(text))))).flat(),
+      describeChoice: 'Publish only your own tables or schemas, or run without --attach.',
+    });
+  } finally {
+    await Promise.all(sessions.map((session) => session.close()));
+  }
 }
 
 function startDedicatedStack(run: RunState, { topology, settings, saveLog }: StackRequest): Promise<RunningStack> {

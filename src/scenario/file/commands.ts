@@ -75,7 +75,7 @@ export function requireServicesAllowed(
     if (stack.project)
       throw new UsageError(`the service ${name} gets a login to ${stack.project.name} only with --allow-commands`, {
         code,
-        hint: "That is the superuser's, unless --via names a role. The service can change the database with it.",
+        hint: 'That is the login of the role in --via. The service can change the database with it.',
       });
     if (name === APP && command === app) continue;
     throw new UsageError(`the service ${name} starts a command on this machine, which needs --allow-commands`, {
@@ -83,4 +83,14 @@ export function requireServicesAllowed(
       hint: `Read its \`command\` in ${clientsOption ?? writtenIn ?? 'your file'} before you allow it.`,
     });
   }
+}
+
+/** Refuses to give the superuser's login to a service, on a cluster for which no role is named. @throws UsageError `LOGIN` */
+export function requireRoleForServices({ clients }: Scenario): void {
+  const started = clientsOf(clients).find(({ url, command, image }) => url !== undefined && (command ?? image));
+  if (!started) return;
+  throw new UsageError(`expected a role for the service ${started.name}, which would get the superuser's login`, {
+    code: 'LOGIN',
+    hint: 'Name its role and database: --via postgresql://ROLE@HOST:PORT/DATABASE, with the password in PGPASSWORD or the password file.',
+  });
 }

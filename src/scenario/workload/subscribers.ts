@@ -9,8 +9,8 @@ export interface PlannedTables {
   table?: string;
   /** Runs a statement in a database of the same cluster. */
   query: (text: string, database: string) => Promise<object[]>;
-  /** Says how the user names another database to this command. */
-  describeChoice: (database: string) => string;
+  /** Says how the user names another database to this command. A text is the advice where there is no such choice. */
+  describeChoice: ((database: string) => string) | string;
 }
 
 /** Something in a database that would pass our tables on. */
@@ -45,14 +45,15 @@ export async function requireNoSubscriber(tables: PlannedTables): Promise<void> 
   if (outlets.length === 0) return;
   const names = schemas.map((schema) => `${schema}.${table}`).join(' and ');
   const reasons = new Set(outlets.map(({ kind, name }) => OUTLETS[kind](name)));
-  const other = await findOtherDatabase(tables);
+  const other = typeof describeChoice === 'string' ? undefined : await findOtherDatabase(tables);
   const offer =
     other === undefined
       ? 'No other database would do, so create one: CREATE DATABASE chaos.'
       : `The database ${other} would do.`;
+  const advice = typeof describeChoice === 'string' ? describeChoice : `${offer} ${describeChoice(other ?? 'chaos')}`;
   throw new EnvironmentError(
     `${names} in the database ${database} would reach subscribers, which stop at a table that they lack: ${[...reasons].join('; ')}`,
-    { code: 'TABLE_PUBLISHED', hint: `Nothing was created. ${offer} ${describeChoice(other ?? 'chaos')}` },
+    { code: 'TABLE_PUBLISHED', hint: `Nothing was created. ${advice}` },
   );
 }
 

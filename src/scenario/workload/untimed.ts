@@ -2,6 +2,7 @@ import { connect, type Socket } from 'node:net';
 import type { Clock } from '../../core/clock.js';
 import type { Endpoint } from '../../core/http.js';
 import type { RecordEvent, UntimedConnect } from '../../history/events.js';
+import { socketOptionsOf } from '../../core/http.js';
 
 /** PostgreSQL and PgBouncer answer it before any login, so it takes no place in a pool and opens no session. */
 const SSL_REQUEST = Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]);
@@ -56,7 +57,7 @@ export class UntimedConnections {
   }
 
   private open(nowMs: number): void {
-    const socket = connect(this.endpoint.port, this.endpoint.host);
+    const socket = connect(socketOptionsOf(this.endpoint));
     this.begunMs = nowMs;
     this.waiting.set(socket, nowMs);
     socket.on('data', () => this.end(socket, 'ok'));

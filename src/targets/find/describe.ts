@@ -38,11 +38,13 @@ export function credentialsOf({
   superuser,
   load,
   memberCheck,
-}: Logins): Pick<FoundProject, 'credentials' | 'needsTls' | 'loadCheck'> {
+  isByDefault,
+}: Logins): Pick<FoundProject, 'credentials' | 'needsTls' | 'loadCheck' | 'lacksRole'> {
   return {
     credentials: { superuser: superuser.password ?? '', replication: '', rewind: '', app: load.password ?? '' },
     needsTls: superuser.needsTls,
     loadCheck: memberCheck,
+    ...(isByDefault && { lacksRole: true }),
   };
 }
 

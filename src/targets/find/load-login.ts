@@ -49,6 +49,8 @@ export interface Logins {
   load: Access;
   /** The role that the load has on the server, unless that is the superuser. */
   role?: string | undefined;
+  /** The load has the superuser's login only because the user has named no role. */
+  isByDefault?: boolean;
   /** What the load checks where it goes straight to the members, if `--via` asks for a check. */
   memberCheck?: ServerCheck | undefined;
 }
@@ -130,7 +132,8 @@ export class LoadLogin {
       });
     }
     const load = { ...access, database };
-    return { superuser, load, role: role === superuser.user ? undefined : role, memberCheck: this.findMemberCheck() };
+    const own = { role: role === superuser.user ? undefined : role, isByDefault: !this.given.app };
+    return { superuser, load, ...own, memberCheck: this.findMemberCheck() };
   }
 
   /** What lets the load in at an address that has turned it away. */

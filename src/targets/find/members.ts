@@ -72,8 +72,8 @@ async function reachRest(patroni: Patroni, usual: UsualPort): Promise<PublishedP
     getOnce({ ...at, ...secure }, '/liveness', DIRECT_MS).then(Boolean, () => false);
   return {
     ...(await (isListed
-      ? host.tunnel({ ...own, isPrivate: true })
-      : host.reach({ ...listener, isPrivate: true }, answers))),
+      ? host.tunnel(own)
+      : host.reach(listener, answers))),
     ...secure,
     ...restLoginOf(patroni),
   };

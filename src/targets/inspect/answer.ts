@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { PublishedPort } from '../../cluster/components/cluster.js';
 import type { AskedPort, AskedProgram, ProgramName } from '../../cluster/components/host.js';
-import { isSocketPath, socketOptionsOf, type Endpoint } from '../../core/http.js';
+import { socketOptionsOf, type Endpoint } from '../../core/http.js';
 import { tunnelTo } from '../../infra/remote/kube/tunnel.js';
 import { connectionTo } from '../../infra/remote/ssh/connection.js';
 
@@ -37,17 +37,15 @@ export function isAnswering({ name, ports }: AskedProgram): Promise<boolean> {
 export async function reached(place: AskedPort): Promise<AskedPort> {
   const { tunnel } = place;
   if (!tunnel) return place;
-  return { ...place, ...(await openTunnel(tunnel, isSocketPath(place.host))) };
+  return { ...place, ...(await openTunnel(tunnel)) };
 }
 
-/** Our end of a tunnel: a port of the loopback, or a Unix socket that only this user can reach. */
+/** Our end of a tunnel: a Unix socket that only this user can reach. */
 export async function openTunnel(
   { ref, address, port }: NonNullable<PublishedPort['tunnel']>,
-  isPrivate = false,
 ): Promise<Endpoint> {
   const way = ref.via === 'kube' ? tunnelTo(ref) : connectionTo(ref);
-  if (isPrivate) return { host: await way.privateTunnel(address, port), port };
-  return { host: '127.0.0.1', port: await way.tunnel(address, port) };
+  return { host: await way.privateTunnel(address, port), port };
 }
 
 async function ask({ host, port, hasTls }: AskedPort, question: string | Buffer): Promise<void> {

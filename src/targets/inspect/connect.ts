@@ -31,13 +31,10 @@ export interface Host extends HostSurvey {
   /** A container whose image cannot run our scripts. It may still have `cat`. */
   lacksShell?: boolean;
   /** Where this machine reaches a port of the host: directly if `answers` says that it can, else through a tunnel. */
-  reach: (listener: Wanted, answers?: (at: Endpoint) => Promise<boolean>) => Promise<PublishedPort>;
-  /** A tunnel to an address as the host reaches it, such as its own loopback. */
-  tunnel: (listener: Wanted) => Promise<PublishedPort>;
+  reach: (listener: Listener, answers?: (at: Endpoint) => Promise<boolean>) => Promise<PublishedPort>;
+  /** A tunnel to an address as the host reaches it, such as its own loopback. It serves only this user. */
+  tunnel: (listener: Listener) => Promise<PublishedPort>;
 }
-
-/** A port to connect to. With `isPrivate`, a tunnel serves only this user: what listens there may need no login. */
-type Wanted = Listener & { isPrivate?: boolean };
 
 type HostRef = Extract<NodeRef, { via: 'ssh' }>;
 
@@ -81,14 +78,14 @@ async function openHost(ref: HostRef): Promise<Host> {
   const resolved = hostname === undefined ? [] : await lookup(hostname, { all: true }).catch(() => []);
   const own = login.serverAddress;
   const isNear = resolved.some(({ address }) => address === own) && survey.addresses.includes(own);
-  const tunnel: Host['tunnel'] = async ({ address: given, port, isPrivate }) => {
+  const tunnel: Host['tunnel'] = async ({ address: given, port }) => {
     const to = { ref, address: given === '*' ? '127.0.0.1' : given, port };
-    return { ...(await openTunnel(to, isPrivate)), container: port, tunnel: to };
+    return { ...(await openTunnel(to)), container: port, tunnel: to };
   };
-  const reach: Host['reach'] = async ({ address, port, isPrivate = false }, answers = accepts) =>
+  const reach: Host['reach'] = async ({ address, port }, answers = accepts) =>
     isNear && (address === '*' || address === own) && (await answers({ host: own, port }))
       ? { host: own, port, container: port }
-      : tunnel({ address, port, isPrivate });
+      : tunnel({ address, port });
   return {
     ...survey,
     name: ref.id.replace(/^ssh:\/\//, '').replace(/^.*@/, ''),

@@ -69,7 +69,7 @@ export async function inspectPrograms(host: Host, found: readonly FoundProgram[]
     const tried = listeners
       .filter(({ address }) => isOwn(address))
       .map(async (listener): Promise<AskedPort[]> => {
-        const port = askedPort(await host.reach({ ...listener, isPrivate: true }));
+        const port = askedPort(await host.reach(listener));
         for (const way of isDcs(name) ? [port, { ...port, hasTls: true as const }] : [port])
           if (await isAnswering({ name, ports: [way] })) return [way];
         return [];

@@ -101,7 +101,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
   const { items: services } = await ask<List<Service>>(access, { path: 'services' });
   const { route, logins, routeNotes, check, ...way } = await findRoute(services, {
     ...{ routing, map: named.map, access, members: patronis.map(({ host }) => host) },
-    tunnel: (address, port) => tunnelTo(client.ref).tunnel(address, port),
+    tunnel: (address, port) => tunnelTo(client.ref).privateTunnel(address, port),
     login: await LoadLogin.on(own, superuser, { ...named, login }),
   });
   const nodes = [...own, api, ...way.nodes];

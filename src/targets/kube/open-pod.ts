@@ -71,11 +71,11 @@ async function openContainer(access: KubeAccess, pod: Pod, container: Container)
   if (pod.spec.shareProcessNamespace && (await remote.exec(isOwn, { timeoutMs: timeout('answer') })).exitCode !== 0)
     return undefined;
   const ip = pod.status.podIP ?? '';
-  const tunnel: Host['tunnel'] = async ({ address: given, port, isPrivate }) => {
+  const tunnel: Host['tunnel'] = async ({ address: given, port }) => {
     const address = { '*': '127.0.0.1', [ip]: OWN_ADDRESS }[given] ?? given;
     await tunnelTo(ref).start();
     const to = { ref, address, port };
-    return { ...(await openTunnel(to, isPrivate)), container: port, tunnel: to };
+    return { ...(await openTunnel(to)), container: port, tunnel: to };
   };
   return {
     ...{ name, ref, remote, pod, container, listeners, tunnel, reach: tunnel },

@@ -27,8 +27,8 @@ interface Search extends Pick<GivenAccess, 'map'> {
   login: LoadLogin;
   members: readonly Pick<Host, 'tunnel'>[];
   access: KubeAccess;
-  /** The port of this machine that leads to an address through the client pod. */
-  tunnel: (address: string, port: number) => Promise<number>;
+  /** The private socket that leads to an address through the client pod. */
+  tunnel: (address: string, port: number) => Promise<string>;
 }
 
 const USES = ['write', 'read'] as const;
@@ -48,7 +48,7 @@ export async function findRoute(services: readonly Service[], search: Search): P
     USES.map(async (use) => {
       const { address, port: container, ...service } = chosen[use];
       const local = await tunnel(address, container);
-      const port: PublishedPort = { host: '127.0.0.1', port: local, container };
+      const port: PublishedPort = { host: local, port: container, container };
       return { ...service, use, address, port, label: `${service.name}:${container}` };
     }),
   );

@@ -102,6 +102,8 @@ export interface FoundProject extends Pick<
   'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'patroniFiles' | 'pooler' | 'way' | 'loadCheck'
 > {
   needsTls: TlsNeed;
+  /** The user has named no role, so the load logs in as the superuser. */
+  lacksRole?: true;
   description: ProjectDescription;
   /** Of a compose project: all its containers, also those that are no node. */
   containers?: readonly { id: string }[];

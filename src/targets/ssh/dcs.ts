@@ -72,7 +72,7 @@ export async function findDcs(
     // The port for peers must not get our requests if the configuration names the one for clients.
     const listeners = program.listens.some(isNamed) ? program.listens.filter(isNamed) : program.listens;
     for (const listener of listeners.toSorted((a, b) => Number(isLocal(a.address)) - Number(isLocal(b.address)))) {
-      const ports = new Map([['client', { ...(await host.reach({ ...listener, isPrivate: true })), ...access }]]);
+      const ports = new Map([['client', { ...(await host.reach(listener)), ...access }]]);
       const place = { ref: host.ref, ip: host.login.serverAddress, addresses: host.addresses };
       const node = { name: `${host.name}-${role}`, role, ports, ...place };
       const keys = await DCS[role].read(node, cluster, READ_MS).catch(() => []);

@@ -1,12 +1,13 @@
 import { once } from 'node:events';
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import type { PublishedPort } from '../../cluster/components/cluster.js';
 import { NotPossibleError } from '../../core/errors.js';
-import type { Endpoint } from '../../core/http.js';
+import { socketOptionsOf, type Endpoint } from '../../core/http.js';
 import { formatEndpoint } from '../../core/route-endpoint.js';
 import { sleep } from '../../core/wait.js';
 import { isAnswering } from '../inspect/answer.js';
 import type { Host } from '../inspect/connect.js';
+import { newPrivateSocket } from '../../infra/remote/private-socket.js';
 
 /** A session that has had no answer for this long is idle. */
 const IDLE_MS = 300;
@@ -18,7 +19,7 @@ type Carrier = Pick<Host, 'name' | 'tunnel'>;
 /** A host's tunnel to one address. */
 interface Way {
   host: string;
-  port: number;
+  end: Endpoint;
 }
 
 const gateways = new Map<string, Gateway>();
@@ -32,11 +33,11 @@ export function gatewayThrough(hosts: readonly Host[]): Gateway {
 }
 
 /**
- * Ports of this machine that lead to addresses which only the hosts reach. An application is not on a host that a
+ * Private sockets of this machine that lead to addresses which only the hosts reach. An application is not on a host that a
  * fault hits, so the connections go through the first of the hosts that is not hit.
  */
 export class Gateway {
-  private readonly ports = new Map<string, { local: Promise<number>; ways: Way[] }>();
+  private readonly ports = new Map<string, { local: Promise<string>; ways: Way[] }>();
   private readonly sessions = new Set<{ host: string; client: Socket; server: Socket }>();
   /** Once for each fault. */
   private hit: string[] = [];
@@ -45,14 +46,14 @@ export class Gateway {
   async open(to: Endpoint, hosts: readonly Carrier[]): Promise<PublishedPort | null> {
     const tried = hosts.map(async ({ name, tunnel }): Promise<Way[]> => {
       const { host, port } = await tunnel({ address: to.host, port: to.port });
-      return (await isAnswering({ name: 'postmaster', ports: [{ host, port }] })) ? [{ host: name, port }] : [];
+      return (await isAnswering({ name: 'postmaster', ports: [{ host, port }] })) ? [{ host: name, end: { host, port } }] : [];
     });
     const ways = (await Promise.all(tried)).flat();
     if (ways.length === 0) return null;
     const key = formatEndpoint(to);
     const local = this.ports.get(key)?.local ?? this.listen(key);
     this.ports.set(key, { local, ways });
-    return { host: '127.0.0.1', port: await local, container: to.port };
+    return { host: await local, port: to.port, container: to.port };
   }
 
   /** Forgets the faults of a run. */
@@ -91,17 +92,18 @@ export class Gateway {
     return ways.find(({ host }) => !this.hit.includes(host));
   }
 
-  /** The port lasts as long as the process, as the tunnels of ssh do. */
-  private async listen(key: string): Promise<number> {
+  /** The socket lasts as long as the process, as the tunnels of ssh do. */
+  private async listen(key: string): Promise<string> {
     const listener = createServer({ noDelay: true }, (client) => this.carry(client, key)).unref();
-    await once(listener.listen(0, '127.0.0.1'), 'listening');
-    return (listener.address() as AddressInfo).port;
+    const path = await newPrivateSocket();
+    await once(listener.listen(path), 'listening');
+    return path;
   }
 
   private carry(client: Socket, key: string): void {
     const way = this.choose(this.ports.get(key)?.ways ?? []);
     if (!way) return void client.destroy();
-    const server = connect({ host: '127.0.0.1', port: way.port, noDelay: true });
+    const server = connect(socketOptionsOf(way.end));
     const session = { host: way.host, client, server };
     this.sessions.add(session);
     server.unref().on('error', () => client.destroy());

@@ -9,6 +9,7 @@ import { within } from '../../core/wait.js';
 import { NO_HOST } from '../../infra/docker/endpoint.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { NO_PROXY } from '../../infra/docker/no-proxy.js';
+import { describeMissingCompose, LACKS_COMPOSE } from '../../infra/docker/compose-file.js';
 
 /**
  * Testcontainers waits for nothing. The stack's own checks (ready.ts) look at the whole cluster, not at one container.
@@ -85,7 +86,9 @@ async function connectTestcontainers(engine: Engine): Promise<void> {
   const before = Object.keys(environment).map((name) => [name, process.env[name]] as const);
   Object.assign(process.env, environment);
   try {
-    await within(getContainerRuntimeClient(), 'the Docker engine', timeout('engineAnswer'));
+    const client = await within(getContainerRuntimeClient(), 'the Docker engine', timeout('engineAnswer'));
+    // After a failed `up` it would remove the containers with their logs. Our caller saves those, and then removes all.
+    client.compose.down = () => Promise.resolve();
   } finally {
     for (const [name, value] of before) {
       if (value === undefined) Reflect.deleteProperty(process.env, name);
@@ -104,6 +107,7 @@ function composeError(error: unknown): EnvironmentError {
       hint: 'Stop the process that uses it, or let the harness choose free ports (`patroni-chaos run`, `up`).',
     });
   }
+  if (LACKS_COMPOSE.test(message)) return describeMissingCompose();
   const full = /no space left on device/i.test(message);
   return new EnvironmentError(`docker compose up failed: ${message.split('\n').slice(-5).join('\n')}`, {
     code: full ? 'DISK_FULL' : 'COMPOSE_UP',

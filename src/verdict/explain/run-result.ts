@@ -94,6 +94,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   clientsOption?: string;
   /** The options that repeat the run with its services. */
   serviceOptions?: string;
+  /** It passed, but a later release has retracted that. Its verdict is inconclusive, and its cause says why. */
+  isRetracted?: true;
   /** One of them ran already, on the stack of `up`. */
   needsAttach?: true;
   /** Absent where no connection without a timeout was tried. */

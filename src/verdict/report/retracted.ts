@@ -51,6 +51,8 @@ const RETRACTIONS: readonly { by: string; kind: string; applies: (tested: Tested
   { by: '0.12.0', kind: 'with a service', applies: ({ hasService }) => hasService },
 ];
 
+export const RETRACTED = 'It passed, but a later release has retracted that pass.';
+
 /** Why a pass proves nothing, in a sentence; undefined if it stands. */
 export function explainRetraction(tested: Tested): string | undefined {
   const releases = tested.recordedBy ?? [tested.harnessVersion ?? null];
@@ -63,7 +65,7 @@ export function explainRetraction(tested: Tested): string | undefined {
 }
 
 /** What the reader of a stored run has to know if it passed, and a later release has retracted that pass. */
-export function describeRetractedRun(result: RunResult): string | undefined {
+function describeRetractedRun(result: RunResult): string | undefined {
   if (result.verdict !== 'pass') return undefined;
   // The index does not require the settings of a run.json.
   const settings = result.settings as RunResult['settings'] | undefined;
@@ -75,6 +77,13 @@ export function describeRetractedRun(result: RunResult): string | undefined {
     hasSeveralFailovers: result.failovers.length > 1,
   });
   return reason && `Repeat this run. ${reason}`;
+}
+
+/** Returns a stored run's result, which is inconclusive if a later release has retracted its pass. */
+export function applyRetraction(result: RunResult): RunResult {
+  const cause = describeRetractedRun(result);
+  if (cause === undefined) return result;
+  return { ...result, verdict: 'inconclusive', isRetracted: true, headline: RETRACTED, cause, act: null };
 }
 
 /** For the headline of an index. */

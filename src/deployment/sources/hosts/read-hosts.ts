@@ -168,7 +168,7 @@ async function askCluster(patronis: readonly Patroni[], { cert, key }: RestOptio
     if (!listener) continue;
     const tls = valueAt(values, ['restapi', 'certfile']) ? { tls: tlsOf({ cert, key, insecure: true }) } : {};
     try {
-      const cluster = await discoverCluster({ ...(await host.tunnel({ ...listener, isPrivate: true })), ...tls });
+      const cluster = await discoverCluster({ ...(await host.tunnel(listener)), ...tls });
       if (cluster.versions.postgresql !== undefined) return cluster;
       withoutVersion = cluster;
     } catch (error) {

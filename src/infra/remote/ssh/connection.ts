@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import getPort from 'get-port';
 import { EnvironmentError, messageOf } from '../../../core/errors.js';
 import { lastOutputLines, leaveRunning } from '../../../core/programs.js';
 import { folderUntilExit } from '../../../core/temporary-folder.js';
@@ -68,8 +67,6 @@ export class SshConnection {
   forbidsTunnels = false;
   private opened: Promise<Login> | undefined;
   private socket = '';
-  /** Local ports by `address:port` on the host. They keep their numbers when the connection is made again. */
-  private readonly tunnels = new Map<string, Promise<number>>();
   /** The same for Unix sockets. */
   private readonly privateTunnels = new Map<string, Promise<string>>();
   private readonly lostListeners = new Set<() => void>();
@@ -93,16 +90,7 @@ export class SshConnection {
     return tied(spawn('ssh', [...this.shared(), '-T', '--', 'host', command], { detached: true }));
   }
 
-  /** The port on 127.0.0.1 that leads to an address as the host reaches it. */
-  async tunnel(address: string, port: number): Promise<number> {
-    await this.login();
-    const to = formatEndpoint({ host: address, port });
-    const local = this.tunnels.get(to) ?? getPort({ host: '127.0.0.1' }).then((free) => this.forward(free, to));
-    this.tunnels.set(to, local);
-    return local;
-  }
-
-  /** As `tunnel`, but the path of a Unix socket that only this user can reach. */
+  /** A Unix socket that leads to an address as the host reaches it. Only this user can connect to it. */
   async privateTunnel(address: string, port: number): Promise<string> {
     await this.login();
     const to = formatEndpoint({ host: address, port });
@@ -149,11 +137,10 @@ export class SshConnection {
     return ['-F', '/dev/null', '-S', this.socket, '-o', 'ProxyCommand=false', '-o', 'BatchMode=yes'];
   }
 
-  /** `local` is a port, or the path of a socket, which a lost connection may have left behind. */
-  private async forward<Local extends number | string>(local: Local, to: string): Promise<Local> {
-    if (typeof local === 'string') rmSync(local, { force: true });
-    const from = typeof local === 'string' ? local : `127.0.0.1:${local}`;
-    const request = [...this.shared(), '-O', 'forward', '-L', `${from}:${to}`, 'host'];
+  /** A lost connection may have left the socket `local` behind. */
+  private async forward(local: string, to: string): Promise<string> {
+    rmSync(local, { force: true });
+    const request = [...this.shared(), '-O', 'forward', '-L', `${local}:${to}`, 'host'];
     await execa('ssh', request, { timeout: timeout('answer') }).catch((error: unknown) => {
       throw this.unreachable(`no tunnel to ${to}: ${lastOutputLines(error)}`, error);
     });
@@ -173,7 +160,7 @@ export class SshConnection {
     try {
       const login = await within(loginOf(ssh), 'the login', timeout('engineAnswer'));
       await Promise.all(
-        [...this.tunnels, ...this.privateTunnels].map(async ([to, local]) => this.forward(await local, to)),
+        [...this.privateTunnels].map(async ([to, local]) => this.forward(await local, to)),
       );
       if (ssh.exitCode !== null) throw new Error('ssh has exited');
       ssh.once('exit', () => {

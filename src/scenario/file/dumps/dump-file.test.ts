@@ -16,10 +16,13 @@ async function read(content: Buffer): Promise<string> {
 
 it.each([
   ['with a byte-order mark', Buffer.from(`\ufeff${SQL}`)],
-  ['as PowerShell redirects it', Buffer.from(`\ufeff${SQL}`, 'utf16le')],
   ['packed with gzip', gzipSync(SQL)],
 ])('reads SQL %s', async (_how, content) => {
   expect(await read(content)).toBe(SQL);
+});
+
+it.each([`\ufeff${SQL}`, SQL])('refuses SQL in UTF-16, as psql does', async (text) => {
+  await expect(read(Buffer.from(text, 'utf16le'))).rejects.toMatchObject({ code: 'FILE_ENCODING' });
 });
 
 it('refuses half a gzip file, and a file of another program', async () => {

@@ -6,6 +6,7 @@ import { createGunzip } from 'node:zlib';
 import { pack } from 'tar-fs';
 import { messageOf, UsageError } from '../../../core/errors.js';
 import { shownPath } from '../../../core/shown-path.js';
+import { encodingError } from '../../../core/user-text.js';
 
 /** A file of SQL or an archive of pg_dump, recognised by its content. */
 export interface DumpFile {
@@ -20,9 +21,8 @@ export interface DumpFile {
 
 const PLAIN_GROWTH = 2;
 const PACKED_GROWTH = 8;
-const UTF_16: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 
-/** @throws UsageError `DATA_INVALID` for a file that cannot be read or unpacked, here or from `read`. */
+/** @throws UsageError `FILE_ENCODING` for UTF-16; `DATA_INVALID` for a file that cannot be read or unpacked, also from `read`. */
 export async function openDump(path: string): Promise<DumpFile> {
   const name = shownPath(path);
   const stats = await stat(path);
@@ -51,10 +51,12 @@ export async function openDump(path: string): Promise<DumpFile> {
   const isTar = head.toString('latin1', 257, 262) === 'ustar' && head.includes(0);
   const expectedBytes = stats.size * (isGzip || isCustom ? PACKED_GROWTH : PLAIN_GROWTH);
   if (isCustom || isTar) return { path, name, format: 'archive', expectedBytes, read: unpacked };
-  const encoding = head.toString('hex', 0, 3) === 'efbbbf' ? 'utf-8' : UTF_16[head.toString('hex', 0, 2)];
-  if (encoding === undefined && head.includes(0))
+  // With a byte-order mark, or with a NUL beside each of the first letters.
+  if (/^(?:fffe|feff|(?:[0-7].00){4}|(?:00[0-7].){4})/.test(head.toString('hex', 0, 8)) && head.readUInt16BE() !== 0)
+    throw encodingError({ path: name, what: 'SQL', before: '' }, 'UTF-16');
+  if (head.includes(0))
     throw new UsageError(`expected SQL or a pg_dump archive, got ${name}, which is neither`, { code: 'DATA_INVALID' });
-  const read: DumpFile['read'] = encoding === undefined ? unpacked : (onRead) => asUtf8(unpacked(onRead), encoding);
+  const read: DumpFile['read'] = head.toString('hex', 0, 3) === 'efbbbf' ? (onRead) => dropMark(unpacked(onRead)) : unpacked;
   return { path, name, format: 'sql', expectedBytes, read };
 }
 
@@ -71,7 +73,7 @@ async function headOf(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
   return Buffer.alloc(0);
 }
 
-async function* asUtf8(chunks: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {
-  const decoder = new TextDecoder(encoding);
+async function* dropMark(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const decoder = new TextDecoder();
   for await (const chunk of chunks) yield Buffer.from(decoder.decode(chunk, { stream: true }));
 }

@@ -9,7 +9,6 @@ import { describeDeadCommands } from '../dead-commands.js';
 import type { Block, Row } from '../document/model.js';
 import { tellingBugs } from '../known-bugs.js';
 import { describeUntried } from '../placement.js';
-import { describeRetractedRun } from '../retracted.js';
 import { columns, oneLine, wrap } from '../terminal/text.js';
 import type { ResultContext } from './context.js';
 import { listFixRows } from './fixes.js';
@@ -33,7 +32,7 @@ export function listRemarks(result: RunResult): Remark[] {
   const versions = [result.unsupportedVersions, result.untestedVersions];
   return [
     ...nameTexts('Changed', ...differences.map(({ text }) => text)),
-    ...nameTexts('Warning', result.harnessVersion !== undefined && describeRetractedRun(result)),
+    ...nameTexts('Warning', result.isRetracted && result.cause),
     ...nameTexts('On call', result.verdict !== 'pass' && !result.isApplicationTest && act),
     ...nameTexts('Known bug', ...tellingBugs(result)),
     ...nameTexts('Hazard', hazard),

@@ -1,0 +1,43 @@
+import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';
+import { UsageError } from './errors.js';
+import { shownPath } from './shown-path.js';
+
+/** The first line of an index, by which a later command knows it as ours. */
+export const INDEX_STAMP = '<!-- patroni-chaos index: the next run or report replaces this file -->\n';
+
+/** How to recognize each kind of file that an option names, as this release and the earlier ones write it. */
+const SHAPES = {
+  'JUnit file': [/^<\?xml [^>]*>\s*<testsuites name="patroni-chaos"/],
+  'SARIF file': [/^\{\s*"\$schema": "[^"]*sarif[^]*"driver": \{\s*"name": "patroni-chaos"/],
+  baseline: [/^\{[^]*"kind":\s*"campaign"/],
+  'stack file': [/^# Written by: patroni-chaos import/m],
+  // Up to 0.15.0 there was no stamp. Those indexes, of runs or of a matrix, are known by their fixed parts.
+  index: [
+    new RegExp(`^${RegExp.escape(INDEX_STAMP)}`),
+    /^<!doctype html>\n.*\n.*\n<title>[A-Z]+ (?:campaigns|(?:Patroni acceptance test, )?[\d,]+ runs?) – patroni-chaos</,
+    /^<!doctype html>\n.*\n.*\n<title>.* – patroni-chaos<[^]*<section id="suites">/,
+    /^## .*\n\n.*patroni-chaos \d.*\n[^]*\n<details><summary>Versions and machine<\/summary>\n/,
+    /^## .*\n\n.*patroni-chaos \d.*\n\n### (?:Did not pass|Campaigns|Newest campaigns?)\n/,
+    /^## .*\n\n### By Debian release\n[^]*\n<sub>patroni-chaos \d.*<\/sub>\n$/,
+  ],
+};
+/** None of ours is larger. */
+const MOST_BYTES = 256 * 1024 * 1024;
+
+/**
+ * Refuses to replace a file, unless it is empty or one of that kind that we have written. `option` has named it.
+ * @throws UsageError `FILE_NOT_OURS`
+ */
+export function requireReplaceable(file: string | undefined, kind: keyof typeof SHAPES, option: string): void {
+  if (file === undefined || !existsSync(file)) return;
+  const found = statSync(file);
+  // An index is renamed into its place, which would replace the user's link. Other kinds may go to /dev/stdout.
+  const isOdd = kind === 'index' && (!lstatSync(file).isFile() || found.size === 0);
+  if (!isOdd && (!found.isFile() || found.size === 0)) return;
+  const text = isOdd || found.size > MOST_BYTES ? '' : readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
+  if (SHAPES[kind].some((shape) => shape.test(text))) return;
+  throw new UsageError(`${option} would replace ${shownPath(file)}, which is no ${kind} of patroni-chaos`, {
+    code: 'FILE_NOT_OURS',
+    hint: `Nothing was changed. Give ${option} another path, or remove that file.`,
+  });
+}
