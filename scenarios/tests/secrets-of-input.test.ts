@@ -36,15 +36,15 @@ function prepare(name: string) {
   return { folder, out, start };
 }
 
-it('a run with a service keeps no secret, is judged alike without them, and its copy is refused', async () => {
+it('a run with a service keeps no secret, is judged alike without them, and its copy is refused elsewhere', async () => {
   const { out, start } = prepare('run');
   const service = describeService(await getPort());
   const run = await start(['run', 'planted.yaml', ...SET, ...service, '--junit', 'reports/junit.xml', '--json']);
   expect(run.exitCode, run.stderr).toBe(0);
   const replay = await start(['replay', 'reports/planted/latest', '--json'], 'no-state');
   expect(JSON.parse(run.stdout)).toMatchObject(JSON.parse(replay.stdout) as object);
-  const again = await start(['run', 'reports/planted/latest/scenario.yaml', '--allow-commands']);
-  expect([again.exitCode, again.stderr]).toEqual([64, expect.stringContaining('PAYMENT_KEY')]);
+  const again = await start(['run', 'reports/planted/latest/scenario.yaml', '--allow-commands'], 'no-state');
+  expect([again.exitCode, again.stderr]).toEqual([64, expect.stringContaining('planted.yaml')]);
 
   const files = readFiles(out);
   expect(findSecrets(files, [])).toEqual([]);

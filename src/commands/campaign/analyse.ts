@@ -64,10 +64,10 @@ export function analyse(
     comparison,
     ...ending,
   };
-  const { headline, details } = summarizeCampaign({ ...result, cells });
   const retraction = result.verdict === 'pass' ? findRetraction(result) : undefined;
-  if (retraction === undefined) return { ...result, headline, details };
-  return { ...result, verdict: 'inconclusive', retraction, headline: `Repeat this campaign. ${retraction}`, details };
+  const judged = retraction === undefined ? result : { ...result, verdict: 'inconclusive' as const, retraction };
+  const { headline, details } = summarizeCampaign({ ...judged, cells });
+  return { ...judged, headline, details };
 }
 
 function findRetraction(result: Omit<CampaignResult, 'headline' | 'details'>): string | undefined {

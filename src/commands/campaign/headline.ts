@@ -59,7 +59,8 @@ export interface Summary extends Pick<CampaignResult, 'headline' | 'details'> {
 /** The sentence that explains the verdict, and the others that a reader needs. */
 export function summarizeCampaign(result: Result): Summary {
   const { counts, analysis, cells, baselineNotSaved } = result;
-  const { text: headline, told = {} } = chooseHeadline(result);
+  const { text: headline, told = {} }: ReturnType<typeof chooseHeadline> =
+    result.retraction === undefined ? chooseHeadline(result) : { text: `Repeat this campaign. ${result.retraction}` };
   const load = findSettledLoad(result);
   const notes = [
     describeUnended(result),

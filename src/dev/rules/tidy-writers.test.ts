@@ -63,7 +63,7 @@ function listWriters(files: readonly SourceFile[]): string[] {
     .map(({ path }) => path);
 }
 
-it(`writes every report through ${WRITER}, which masks it`, () => {
+it(`writes every report through ${WRITER}`, () => {
   const allowed = [WRITER, ...Object.values(OTHERS).flat()];
   expect(listWriters(sourceFiles()).toSorted()).toEqual(allowed.toSorted());
 });
