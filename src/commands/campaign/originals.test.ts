@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
@@ -37,7 +37,7 @@ it.each([[[]], [['replication=async,sync']]])('resumes a campaign with secrets, 
   const store = await begun.openStore();
   await store.write(analyse({ ...begun.campaign, state: 'interrupted' }));
   expect(readAll(out)).not.toContain('walrus');
-  expect(listFiles(join(state, 'originals')).map((file) => statSync(file).mode & 0o777)).toEqual([0o600]);
+  expect(listFiles(join(state, 'originals')).map((file) => statSync(file).mode & 0o777)).toEqual([0o600, 0o600]);
 
   forgetSecrets();
   const moved = { out, json: false, resume: join(out, 'moved') };
@@ -49,6 +49,26 @@ it.each([[[]], [['replication=async,sync']]])('resumes a campaign with secrets, 
     code: 'SECRET_MISSING',
     message: expect.stringContaining('app.signer') as string,
   });
+  const given = { ...moved, set: SET };
+  for (const { scenario } of (await checkCampaign('switchover', given, parseRequest(given))).cells)
+    expect(scenario.stack.postgresql?.['app.signer']).toBe('walrus');
+});
+
+it('resumes elsewhere with the file that the message names, and with no changed one', async () => {
+  const file = join(state, 'own.yaml');
+  const write = (sql: string) =>
+    writeFileSync(file, `name: own\nsteps: [{ sql: ${sql} }]\nexpect: { leader: any, writeOutage: any }`);
+  write('SELECT walrus');
+  const begun = await checkCampaign(file, { out, json: false });
+  const store = await begun.openStore();
+  await store.write(analyse({ ...begun.campaign, state: 'interrupted' }));
+  expect(readAll(out)).not.toContain('walrus');
+  rmSync(join(state, 'originals'), { recursive: true });
+  const resume = (name?: string) => checkCampaign(name, { out, json: false, resume: store.path });
+  await expect(resume()).rejects.toMatchObject({ hint: expect.stringContaining('own.yaml') as string });
+  expect((await resume(file)).cells[0]?.scenario.steps).toMatchObject([{ sql: 'SELECT walrus' }]);
+  write('SELECT seal');
+  await expect(resume(file)).rejects.toMatchObject({ code: 'RESUME' });
 });
 
 it('resumes a request with secrets, and names them where they are not kept', async () => {

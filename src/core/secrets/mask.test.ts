@@ -17,7 +17,7 @@ it.each([
   'jdbc:postgresql://db/shop?user=shop&password=§&ssl=true refused',
   'GET /orders?id=7&api_key=§ 500',
   "  apiKey: '§',",
-  '{"headers":{"authorization":"Basic §"},"msg":"refused"}',
+  '{"headers":{"authorization":"§"},"msg":"refused"}',
   '{"dbPassword":"§","msg":"refused"}',
   '{"msg":"bad password=§","level":50}',
   String.raw`{"msg":"sent {\"password\":\"§\"} in vain"}`,

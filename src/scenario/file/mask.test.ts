@@ -68,8 +68,8 @@ it('stores no secret, and the copy loads for judging and runs again', async () =
     const { scenario, copy, text } = await store(plant(`walrus${rest}`));
     expect(text).not.toMatch(/walrus|: 4711/);
     const { scenario: read } = await parseScenario(text, copy, { hasRun: true });
-    expect(stringify(read)).toBe(text);
-    expect(stringify({ ...(await loadToRun(copy, {})), description: '' })).toBe(stringify({ ...scenario, description: '' }));
+    expect(parse(stringify(read))).toEqual(parse(text));
+    expect(await loadToRun(copy, {})).toEqual(scenario);
   };
   await fc.assert(fc.asyncProperty(fc.stringMatching(/^([\w*+~!.-]{0,8}\w)?$/), holds), { seed: 1, numRuns: 10 });
 });

@@ -64,7 +64,7 @@ export function learnOwnTexts(): void {
   if (ownTexts.size > 0) return;
   for (const file of scenarioFiles().values()) {
     const text = readFileSync(file, 'utf8');
-    if (!/\b(?:sql|exec|\w*command|pre_promote|before_stop|callbacks):|password/i.test(text)) continue;
+    if (!/\b(?:sql|exec|\w*command|pre_promote|before_stop|callbacks|[a-z]+\.[a-z_]+):|password/i.test(text)) continue;
     const data: unknown = parse(text);
     mapTexts(data, (path, one) => {
       const list = readAt(data, path.slice(0, -1));
