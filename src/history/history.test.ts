@@ -50,7 +50,10 @@ describe('a history on disk', () => {
     const items = ['the leader prod-db1 refused Sw0rdfish', 'no answer from https://a.example/?sig=abc: \u202egnp'];
     recorder.record({ kind: 'leftovers', t: 1, unc: 0, src: 'runner', items });
     await recorder.close();
-    const masked = ['the leader prod-db1 refused [hidden]', 'no answer from https://a.example/?sig=[hidden]: \u202egnp'];
+    const masked = [
+      'the leader prod-db1 refused [hidden]',
+      'no answer from https://a.example/?sig=[hidden]: \u202egnp',
+    ];
     expect(recorder.events).toMatchObject([{ kind: 'leftovers', items: masked }]);
     expect(await readHistory(file)).toEqual(recorder.events);
     expect(readFileSync(file, 'utf8')).toContain(String.raw`\u202egnp`);

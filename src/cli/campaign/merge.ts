@@ -6,11 +6,12 @@ import { formatCount } from '../../verdict/report/format.js';
 import { endWith, type SummaryScreen } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
+import { applyRetraction } from '../../commands/campaign/retraction.js';
 
 /** Joins the campaigns of several machines into one. @throws as mergeCampaigns */
 export async function mergeCommand(directories: readonly string[], { out }: { out: string }): Promise<CommandResult> {
   const { campaign, store, doubled } = await mergeCampaigns(directories, out);
-  const result = analyse(campaign);
+  const result = applyRetraction(analyse(campaign));
   await store.write(result);
   if (doubled > 0) process.stderr.write(`${formatCount(doubled, 'round')} left out: their seeds were there already\n`);
   const summary = (screen: SummaryScreen) =>

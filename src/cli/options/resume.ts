@@ -6,9 +6,14 @@ import { SPREAD } from '../../commands/request/parts.js';
 const ALWAYS = ['resume', 'dsn', 'junit', 'json', ...Object.keys(SPREAD)];
 
 /** Adds `--resume DIR`. `own` names the options of this command that may go with it, and `arguments` if those may. */
-export function addResumeOption(command: Command, description: string, own: readonly string[] | (() => readonly string[])): Command {
+export function addResumeOption(
+  command: Command,
+  description: string,
+  own: readonly string[] | (() => readonly string[]),
+): Command {
   return command.option('--resume <dir>', description).hook('preAction', () => {
-    if (command.getOptionValue('resume') !== undefined) refuseBesideResume(command, typeof own === 'function' ? own() : own);
+    if (command.getOptionValue('resume') !== undefined)
+      refuseBesideResume(command, typeof own === 'function' ? own() : own);
   });
 }
 

@@ -19,7 +19,6 @@ import {
   type Round,
 } from './campaign.js';
 import { foldVerdicts } from '../../verdict/checks/fold.js';
-import { explainRetraction } from '../../verdict/report/retracted.js';
 
 /** Derives all results from a campaign's rounds. Pure: the same rounds always give the same result. */
 export function analyse(
@@ -64,21 +63,8 @@ export function analyse(
     comparison,
     ...ending,
   };
-  const retraction = result.verdict === 'pass' ? findRetraction(result) : undefined;
-  const judged = retraction === undefined ? result : { ...result, verdict: 'inconclusive' as const, retraction };
-  const { headline, details } = summarizeCampaign({ ...judged, cells });
-  return { ...judged, headline, details };
-}
-
-function findRetraction(result: Omit<CampaignResult, 'headline' | 'details'>): string | undefined {
-  return explainRetraction({
-    ...result,
-    isStrict: result.cells.some(({ settings }) => settings['synchronousModeStrict'] === true),
-    hasService: result.serviceOptions !== undefined,
-    hasSeveralRoutes: (result.routes?.length ?? 0) > 1,
-    isBusyCampaign: result.counts.busy > 0,
-    hasBaseline: Boolean(result.comparison),
-  });
+  const { headline, details } = summarizeCampaign({ ...result, cells });
+  return { ...result, headline, details };
 }
 
 /**

@@ -17,6 +17,7 @@ import {
   type CampaignReporter,
 } from './run-campaign.js';
 import { saveBaseline } from './save-baseline.js';
+import { applyRetraction } from './retraction.js';
 
 interface CampaignUser extends Pick<JobContext, 'log'> {
   /** Called once the campaign is checked. Returns the signal that stops it. */
@@ -46,6 +47,9 @@ export async function carryOutCampaign(
     const argument = await store.scenarioArgument(campaign);
     const compare = () => baseline && compareWithBaseline(campaign, baseline.campaign, baseline.file, maxRegression);
     const outcome = await run({ ...known, store, argument, compare, signal, reporter: await reporterFor(known) });
+    // Its earlier rounds may be those of another release.
+    if (options.resume !== undefined) outcome.result = applyRetraction(outcome.result);
+    if (outcome.result.retraction !== undefined) await store.write(outcome.result);
     const saved = saveTo === null ? null : await saveBaseline(saveTo, outcome.result, maxRegression);
     if (saved?.isSaved) log(saved.message);
     else if (saved && !outcome.failure) {

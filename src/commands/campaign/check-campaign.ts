@@ -36,7 +36,7 @@ import { resolveChoices } from '../request/choices.js';
 import { addShorterTimers, COMPARE_FILES, suggestShorterTimers } from './shorter-timers.js';
 import { parseScenario } from '../../scenario/file/load.js';
 import { refuseMasked } from '../../scenario/file/stored.js';
-import { applySources, keepOriginals, readOriginals, restoreOriginalsFrom } from './originals.js';
+import { applySources, keepOriginals, readOriginals, refuseNeedless, restoreOriginalsFrom } from './originals.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 
 export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'userStack'> {
@@ -94,11 +94,17 @@ export async function checkCampaign(
       code: 'BASELINE_MISSING',
     });
   }
+  if (options.resume !== undefined) refuseNeedless(name, [options.resume]);
   const isKnown = !target || userStack !== undefined;
   const choices = { ...(await resolveChoices({ ...stack, userStack }, { log: options.log })), awaitsCluster: !isKnown };
   const found = await (options.resume === undefined
     ? begin(name, options, choices)
-    : resume(options.resume, options.runs, userStack, name === undefined ? undefined : await loadToRun(await findScenario(name), choices)));
+    : resume(
+        options.resume,
+        options.runs,
+        userStack,
+        name === undefined ? undefined : await loadToRun(await findScenario(name), choices),
+      ));
   const { campaign } = found;
   const baseline = isKnown ? await readBaseline(found, options.baseline) : null;
   // With the seeds of the baseline, each round has its fault at the same point of the HA loop as one there.
@@ -228,7 +234,9 @@ async function resume(
 ): Promise<PreparedParts> {
   const campaign = takeUp(await readCampaignDirectory(directory), runs, directory);
   const file = join(directory, 'scenario.yaml');
-  const originals = await (given ? restoreOriginalsFrom(given, campaign, directory) : readOriginals(campaign, directory));
+  const originals = await (given
+    ? restoreOriginalsFrom(given, campaign, directory)
+    : readOriginals(campaign, directory));
   const loaded = await parseScenario(originals.scenario, file);
   const { scenario } = loaded;
   const [begun, now] = [scenario.stack.project, userStack?.project];

@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
@@ -35,22 +36,34 @@ export async function readOriginals(campaign: Campaign, directory: string): Prom
   return { scenario: await readUserText(join(directory, 'scenario.yaml'), 'a scenario file'), sources: [] };
 }
 
+/** Whether a campaign's directory lacks commands or secrets, which its scenario's file would give. */
+export function isMasked(directory: string): boolean {
+  const file = join(directory, 'scenario.yaml');
+  return existsSync(file) && readFileSync(file, 'utf8').includes(HIDDEN);
+}
+
+/** @throws UsageError `RESUME` for a scenario beside `--resume` that none of these campaigns needs. */
+export function refuseNeedless(name: string | undefined, directories: readonly string[]): void {
+  if (name === undefined || directories.some(isMasked)) return;
+  throw new UsageError(`expected --resume without ${name}: the directory already says what to run`, { code: 'RESUME' });
+}
+
 /**
  * Takes the originals from the scenario that the user has given again, as on a machine that has not kept them.
  * @throws UsageError `RESUME` if it is not the campaign's own
  */
 export async function restoreOriginalsFrom(given: Scenario, campaign: Campaign, directory: string): Promise<Originals> {
   const stored = await readUserText(join(directory, 'scenario.yaml'), 'a scenario file');
-  if (!stored.includes(HIDDEN))
-    throw new UsageError(`expected --resume without ${given.name}: the directory already says what to run`, {
-      code: 'RESUME',
-    });
   const sums = sumCommands(given.steps);
   const differs = [
     ...difference('scenario', given.name, campaign.scenario),
     ...(sums === (campaign.commandSums ?? sums) ? [] : ['steps: another command or statement there than here']),
     ...difference('--set', given.userOptions?.set ?? [], campaign.userOptions?.set ?? []),
-    ...difference('clients', clientsOf(given.clients).map(({ name }) => name), campaign.clientNames ?? []),
+    ...difference(
+      'clients',
+      clientsOf(given.clients).map(({ name }) => name),
+      campaign.clientNames ?? [],
+    ),
   ];
   if (differs.length > 0)
     throw new UsageError(`expected what the campaign in ${directory} began with:\n  ${differs.join('\n  ')}`, {

@@ -22,6 +22,7 @@ import { drawSeriesPage, summarizeSeries } from './report/series-page.js';
 import { CampaignStore } from './store.js';
 import { readStoredResult } from './stored-result.js';
 import { foldVerdicts } from '../../verdict/checks/fold.js';
+import { isMasked, refuseNeedless } from './originals.js';
 
 /** A series is one campaign for each of several scenarios, with the same configurations, and one page for all. */
 
@@ -88,10 +89,18 @@ export async function beginSeries(
 }
 
 /** @throws as checkCampaign; UsageError `CAMPAIGN_INVALID` if the directory holds no series. */
-export async function resumeSeries(path: string, options: CampaignCommandOptions, request: Request, names: readonly string[] = []): Promise<Series> {
+export async function resumeSeries(
+  path: string,
+  options: CampaignCommandOptions,
+  request: Request,
+  names: readonly string[] = [],
+): Promise<Series> {
   const members: Series['members'] = [];
-  for (const [index, directory] of (await listMembers(path)).entries()) {
-    const checked = await checkCampaign(names[index], { ...options, resume: directory }, request);
+  const directories = await listMembers(path);
+  refuseNeedless(names[0], directories);
+  for (const [index, directory] of directories.entries()) {
+    const name = isMasked(directory) ? names[index] : undefined;
+    const checked = await checkCampaign(name, { ...options, resume: directory }, request);
     members.push({ directory, checked, result: analyse(checked.campaign) });
   }
   return { path: realpathSync(path), members };

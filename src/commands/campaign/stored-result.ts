@@ -6,6 +6,7 @@ import { analyse } from './analyse.js';
 import type { CampaignResult, CellComparison } from './campaign.js';
 import { readCampaignDirectory } from './store.js';
 import { upgradeCampaign } from './upgrade.js';
+import { applyRetraction } from './retraction.js';
 
 const outcome = z.enum(['regression', 'none', 'inconclusive']);
 
@@ -37,5 +38,5 @@ export async function readStoredResult(directory: string): Promise<CampaignResul
   const { comparison, stoppedBy, baselineNotSaved } = parsed.data;
   const cells = (comparison?.cells ?? []) as unknown as CellComparison[];
   const ending = { ...(stoppedBy && { stoppedBy }), ...(baselineNotSaved && { baselineNotSaved }) };
-  return analyse(campaign, comparison ? { ...comparison, cells } : null, ending);
+  return applyRetraction(analyse(campaign, comparison ? { ...comparison, cells } : null, ending));
 }

@@ -30,7 +30,9 @@ export function listArguments(command: string): string[] {
     if (isProgram || /^(?:--[\w-]+|-\w)$/.test(word)) return [];
     // A webhook has its secret at the end of its path.
     const parts = [word, ...word.split(BETWEEN_PARTS), /:\/\/.*\/([^/]+)$/.exec(word)?.[1] ?? ''];
-    return parts.map((part) => part.replace(/\/$/, '')).filter((part) => part.length > 4 || (/^-[pP]$/.test(before) && /[a-z]/i.test(part)));
+    return parts
+      .map((part) => part.replace(/\/$/, ''))
+      .filter((part) => part.length > 4 || (/^-[pP]$/.test(before) && /[a-z]/i.test(part)));
   });
 }
 

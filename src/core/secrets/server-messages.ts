@@ -52,9 +52,12 @@ export function cutServerMessage(level: string, message: string, isOfClient: boo
 export function cutClientMessages(text: string): string {
   return text
     .replaceAll(/^(LINE \d+: ).*/gm, `$1${HIDDEN}`)
-    .replaceAll(/(\p{Lu}{4,}): {2}(.*?)(?=\n\p{Lu}{4,}(?: \d+:|: {2})|\s*$)/gsu, (_all, level: string, message: string) => {
-      return `${level}:  ${cutServerMessage(level, message, true)}`;
-    });
+    .replaceAll(
+      /(\p{Lu}{4,}): {2}(.*?)(?=\n\p{Lu}{4,}(?: \d+:|: {2})|\s*$)/gsu,
+      (_all, level: string, message: string) => {
+        return `${level}:  ${cutServerMessage(level, message, true)}`;
+      },
+    );
 }
 
 function cutAtUnknownQuote(text: string): string {

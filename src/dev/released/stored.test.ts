@@ -42,9 +42,11 @@ function unpackRun(release: string, folder = '.') {
 /** The stored result of a run that passed, and the one that it gets today. */
 async function judgeAgain(release: string, folder = '.', exitCode = 0) {
   const { run } = unpackRun(release, folder);
-  expect((await rejudgeCommand(run)).exitCode).toBe(exitCode);
+  const judged = await rejudgeCommand(run);
   const before = storedJson(release, `${folder}/run.json`) as RunResult;
   const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  // Only a pass can be retracted.
+  expect([judged.exitCode, now.isRetracted && exitCode]).toEqual(now.isRetracted ? [2, 0] : [exitCode, undefined]);
   return { before, now };
 }
 
@@ -116,9 +118,9 @@ it('the pass of 10c6b741 with --rto, which the next release retracted, has to be
   });
 });
 
-it('a retracted pass of 0ee088fb that passes again says so too', async () => {
+it('a retracted pass of 0ee088fb that passes again is inconclusive', async () => {
   const { stdout } = await replayCommand(unpackRun('0ee088fb', 'limits').run);
-  expect(stdout).toMatch(/^PASS[^]*Repeat this run\. It was recorded by 0\.12\.0/);
+  expect(stdout).toMatch(/^INCONCLUSIVE[^]*Repeat this run\. It was recorded by 0\.12\.0/);
 });
 
 it('the campaigns of all releases form one trend', async () => {

@@ -13,7 +13,9 @@ export const PROMISING_CHANCE = 0.2;
 export function followsRequests(trials: readonly Trial[], mostChance = MOST_CHANCE): boolean {
   return [...(trials.at(-1)?.withRequest ?? [])].some((kind) => {
     // A program may begin late. The silence before that says nothing about it.
-    const first = trials.findIndex(({ withRequest, without }) => [withRequest, ...without].some((one) => one.has(kind)));
+    const first = trials.findIndex(({ withRequest, without }) =>
+      [withRequest, ...without].some((one) => one.has(kind)),
+    );
     const requests = trials.slice(first).map(({ withRequest }) => withRequest.has(kind));
     const pauses = trials.slice(first).flatMap(({ without }) => without.map((one) => one.has(kind)));
     return computeChance(requests, pauses) < mostChance;

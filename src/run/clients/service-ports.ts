@@ -14,7 +14,9 @@ export async function openPorts(run: RunState, name: string, hosts: readonly Rou
       `Opening a port on 127.0.0.1 that leads to your PostgreSQL, for the service ${name}. Until the run ends, ` +
         'every user of this machine can reach it, and pg_hba.conf takes them for one of your hosts or pods.',
     );
-  return Promise.all(hosts.map(async (one) => (isSocketPath(one.host) ? { ...one, ...(await openPort(run, one.host)) } : one)));
+  return Promise.all(
+    hosts.map(async (one) => (isSocketPath(one.host) ? { ...one, ...(await openPort(run, one.host)) } : one)),
+  );
 }
 
 async function openPort({ cleanup }: RunState, path: string): Promise<RouteHost> {

@@ -60,9 +60,7 @@ export class ErrorReader {
   private isInTraceback = false;
   private output: { text: string; t: number } | undefined;
 
-  constructor(
-    private readonly onError: (error: ReadError) => void,
-  ) {}
+  constructor(private readonly onError: (error: ReadError) => void) {}
 
   read(whole: string, at: LogPosition): void {
     const line = whole.slice(0, LONGEST_LINE);
@@ -146,10 +144,7 @@ export class ErrorReader {
 
   private report({ program, parts, at, isWarning }: OpenError): void {
     if (NOISE.some((pattern) => pattern.test(parts.join(': ')))) return;
-    const message = parts
-      .filter(Boolean)
-      .map(formatMessage)
-      .join(': ');
+    const message = parts.filter(Boolean).map(formatMessage).join(': ');
     const tag = tagOf(message);
     if (message !== '') this.onError({ ...at, program, message, ...(tag && { tag }), ...(isWarning && { isWarning }) });
   }

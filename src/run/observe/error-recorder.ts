@@ -12,9 +12,7 @@ export class ErrorRecorder {
   private readonly batch = new Map<string, ReadError & { count: number }>();
   private batchBeganMs = -Infinity;
 
-  constructor(
-    private readonly record: RecordEvent,
-  ) {}
+  constructor(private readonly record: RecordEvent) {}
 
   read(line: string, at: LogPosition): void {
     const reader = this.readers.get(at.source) ?? new ErrorReader((error) => this.count(error));

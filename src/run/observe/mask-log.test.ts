@@ -77,7 +77,10 @@ it.each([
   ],
   [`${STAMP} [7] LOG:  parameter "archive_command" changed to "push X"`, 'changed to "push [hidden]"'],
   [`${STAMP} [7] LOG:  parameter "app.signing" changed to "X"`, 'changed to "[hidden]"'],
-  [`${PATRONI} INFO: Changed app.signing from 'X' to 'X' (restart might be required)`, "'[hidden]' to '[hidden]' (restart"],
+  [
+    `${PATRONI} INFO: Changed app.signing from 'X' to 'X' (restart might be required)`,
+    "'[hidden]' to '[hidden]' (restart",
+  ],
   [`${PATRONI} INFO: Changed archive_command from 'a X' to 'b X to X'`, "from 'a [hidden]' to 'b [hidden]'"],
   [`${STAMP} [7] LOG:  invalid value for parameter "app.signing": "X"`, '"app.signing": "[hidden]"'],
   [`${STAMP} [7] DETAIL:  Key (login)=(X) already exists.`, 'Key (login)=[hidden]'],

@@ -61,5 +61,10 @@ function withoutChoices(scenario: Scenario) {
     locales: undefined,
     fresh: false,
   };
-  return maskScenario({ ...scenario, userOptions: undefined, writtenIn: undefined, stack: { ...scenario.stack, ...chosen } });
+  return maskScenario({
+    ...scenario,
+    userOptions: undefined,
+    writtenIn: undefined,
+    stack: { ...scenario.stack, ...chosen },
+  });
 }

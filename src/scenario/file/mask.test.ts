@@ -95,7 +95,9 @@ it('loads a scenario in which 0.16.0 has hidden any part of a text or a name', a
     const isHit = (): boolean => ((seed >> (count++ % 30)) & 1) === 1;
     const hide = (text: string): string => {
       const at = text.indexOf('ZONE');
-      return at < 0 || !isHit() ? text : `${text.slice(0, Math.max(0, at - before))}[hidden]${text.slice(at + 4 + after)}`;
+      return at < 0 || !isHit()
+        ? text
+        : `${text.slice(0, Math.max(0, at - before))}[hidden]${text.slice(at + 4 + after)}`;
     };
     const hidden = mapTexts(written, (_path, text) => hide(text));
     const text = stringify(hidden).replaceAll('X-ZONE', 'X-[hidden]').replaceAll('ZONE', 'zone');

@@ -55,7 +55,7 @@ describe('a service', () => {
   it('of the command line joins --clients, and needs a URL', async () => {
     const scenario = await load('driver: pgjdbc', { clients: 'libpq', app: 'a b', appUrl });
     expect(clientsOf(scenario.clients).map(({ name }) => name)).toEqual(['libpq', 'app']);
-    expect(formatServiceOptions(scenario)).toEqual({ serviceOptions: `--app 'a b' --url ${appUrl}` });
+    expect(formatServiceOptions(scenario)).toEqual({ serviceOptions: `--app "\${APP:?}" --url ${appUrl}` });
     await expect(load('driver: pgjdbc', { app: 'a' })).rejects.toThrow('expected --url with --app');
   });
 });

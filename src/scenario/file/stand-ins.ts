@@ -18,7 +18,11 @@ export class StandIns {
       if (!text.includes(HIDDEN)) return text;
       const word = this.words.getOrInsert(text, `hidden${this.words.size}`);
       const isOfRequest = keys.includes('clients') && keys.some((key) => OF_REQUEST.includes(key));
-      const valid = isOfRequest ? `http://${word}/{id}` : keys.at(-1) === 'matches' ? word : text.replaceAll(HIDDEN, word);
+      const valid = isOfRequest
+        ? `http://${word}/{id}`
+        : keys.at(-1) === 'matches'
+          ? word
+          : text.replaceAll(HIDDEN, word);
       this.texts.set(valid, text);
       return valid;
     });
@@ -26,7 +30,9 @@ export class StandIns {
 
   /** Undoes `replace` in what the schema has made of the scenario. */
   putBack<Data>(parsed: Data): Data {
-    return this.texts.size === 0 ? parsed : (mapKeysAndTexts(parsed, [], (text) => this.texts.get(text) ?? text) as Data);
+    return this.texts.size === 0
+      ? parsed
+      : (mapKeysAndTexts(parsed, [], (text) => this.texts.get(text) ?? text) as Data);
   }
 }
 

@@ -71,9 +71,7 @@ async function reachRest(patroni: Patroni, usual: UsualPort): Promise<PublishedP
   const answers = (at: Endpoint): Promise<boolean> =>
     getOnce({ ...at, ...secure }, '/liveness', DIRECT_MS).then(Boolean, () => false);
   return {
-    ...(await (isListed
-      ? host.tunnel(own)
-      : host.reach(listener, answers))),
+    ...(await (isListed ? host.tunnel(own) : host.reach(listener, answers))),
     ...secure,
     ...restLoginOf(patroni),
   };

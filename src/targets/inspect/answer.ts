@@ -41,9 +41,7 @@ export async function reached(place: AskedPort): Promise<AskedPort> {
 }
 
 /** Our end of a tunnel: a Unix socket that only this user can reach. */
-export async function openTunnel(
-  { ref, address, port }: NonNullable<PublishedPort['tunnel']>,
-): Promise<Endpoint> {
+export async function openTunnel({ ref, address, port }: NonNullable<PublishedPort['tunnel']>): Promise<Endpoint> {
   const way = ref.via === 'kube' ? tunnelTo(ref) : connectionTo(ref);
   return { host: await way.privateTunnel(address, port), port };
 }

@@ -11,7 +11,7 @@ it.runIf(findProgram('python3'))('a private tunnel into a pod is a socket that o
   const ref = await fakeKubectl({ pod: podWith('one', { postgres: { running: {} } }) });
   onTestFinished(() => tunnelTo(ref).close());
   const tunnel = { ref, address: '127.0.0.1', port: Number(new URL((await fakeMember('primary')).api_url).port) };
-  const rest = await openTunnel(tunnel, true);
+  const rest = await openTunnel(tunnel);
   expect(statSync(rest.host).isSocket()).toBe(true);
   expect(statSync(dirname(rest.host)).mode & 0o777).toBe(0o700);
   expect(await getOnce(rest, '/patroni', 10_000)).toMatchObject({ body: 'primary' });

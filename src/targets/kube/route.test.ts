@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
 import { expect, it } from 'vitest';
 import type { Pod } from '../../infra/remote/kube/pod.js';
 import { LoadLogin } from '../find/load-login.js';
@@ -5,6 +7,7 @@ import { members, portTo, SUPERUSER, type Behaviour } from '../find/testing/post
 import { readVia } from '../shared/via.js';
 import { findRoute } from './route.js';
 import type { Service } from './services.js';
+import { newPrivateSocket } from '../../infra/remote/private-socket.js';
 
 const pod = (role: string) =>
   ({ metadata: { labels: { cluster: 'c', role } }, spec: { containers: [] } }) as unknown as Pod;
@@ -35,6 +38,16 @@ const BEHIND: Record<string, [server: string, Behaviour?]> = {
 };
 const open = (address: string): Promise<number> => portTo(...(BEHIND[address] ?? ['db1']));
 
+async function openSocketTo(port: number): Promise<string> {
+  const path = await newPrivateSocket();
+  const server = createServer((client) => {
+    const far = connect(port, '127.0.0.1').on('error', () => client.destroy());
+    client.on('error', () => far.destroy()).pipe(far).pipe(client);
+  });
+  await once(server.listen(path).unref(), 'listening');
+  return path;
+}
+
 async function find(via: string[], { isOpenToMembers = true } = {}) {
   const given = readVia(via, { map: [] }, { PGPASSWORD: 'of-app' });
   const tunnel = async ({ address, port }: { address: string; port: number }) => ({
@@ -47,7 +60,7 @@ async function find(via: string[], { isOpenToMembers = true } = {}) {
       map: given.map,
       members: [{ tunnel }],
       access: { namespace: 'shop', kubeconfig: '' },
-      tunnel: open,
+      tunnel: async (address) => openSocketTo(await open(address)),
     },
     login: await LoadLogin.on(await members(), SUPERUSER, given),
   });

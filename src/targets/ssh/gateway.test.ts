@@ -19,7 +19,7 @@ async function host(name: string, reaches = true) {
 }
 
 async function session(at: Endpoint | null): Promise<{ socket: Socket; through: string }> {
-  const socket = connect(at?.port ?? 0, '127.0.0.1');
+  const socket = connect(at?.host ?? '');
   onTestFinished(() => void socket.destroy());
   socket.write('?');
   return { socket, through: String(await once(socket, 'data')) };

@@ -46,7 +46,9 @@ export class Gateway {
   async open(to: Endpoint, hosts: readonly Carrier[]): Promise<PublishedPort | null> {
     const tried = hosts.map(async ({ name, tunnel }): Promise<Way[]> => {
       const { host, port } = await tunnel({ address: to.host, port: to.port });
-      return (await isAnswering({ name: 'postmaster', ports: [{ host, port }] })) ? [{ host: name, end: { host, port } }] : [];
+      return (await isAnswering({ name: 'postmaster', ports: [{ host, port }] }))
+        ? [{ host: name, end: { host, port } }]
+        : [];
     });
     const ways = (await Promise.all(tried)).flat();
     if (ways.length === 0) return null;

@@ -73,7 +73,9 @@ function maskStoredSetting(path: Path, value: unknown): unknown {
 function maskMemberField([section, name = '']: Path, value: unknown): unknown {
   if (typeof value !== 'string') return value;
   if (section === 'pending_restart_reason') return maskParameter(name, value);
-  return section === 'tags' && isSecretName(name) ? HIDDEN : maskPasswords(value.replace(/(?<=:\/\/\S*\?)(?!application_name=)\S+/, HIDDEN));
+  return section === 'tags' && isSecretName(name)
+    ? HIDDEN
+    : maskPasswords(value.replace(/(?<=:\/\/\S*\?)(?!application_name=)\S+/, HIDDEN));
 }
 
 /** The items of a list of scalars have the path of their list. */

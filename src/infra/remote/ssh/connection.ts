@@ -159,9 +159,7 @@ export class SshConnection {
     ssh.stderr.on('data', (text: Buffer) => (this.forbidsTunnels ||= FORBIDDEN.test(text.toString())));
     try {
       const login = await within(loginOf(ssh), 'the login', timeout('engineAnswer'));
-      await Promise.all(
-        [...this.privateTunnels].map(async ([to, local]) => this.forward(await local, to)),
-      );
+      await Promise.all([...this.privateTunnels].map(async ([to, local]) => this.forward(await local, to)));
       if (ssh.exitCode !== null) throw new Error('ssh has exited');
       ssh.once('exit', () => {
         this.opened = undefined;

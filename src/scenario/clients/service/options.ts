@@ -31,7 +31,8 @@ export function formatServiceOptions(scenario: {
 }): { serviceOptions?: string } {
   const { app, appUrl: url } = scenario.serviceOption ?? {};
   const allowCommands = clientsOf(scenario.clients).some(
-    (client) => startsLocally(client) && (client.name !== APP || app === undefined || scenario.stack.project !== undefined),
+    (client) =>
+      startsLocally(client) && (client.name !== APP || app === undefined || scenario.stack.project !== undefined),
   );
   // With :? the shell refuses the command while the variable is not set.
   const options = [app !== undefined && '--app "${APP:?}"', formatFlags({ url, allowCommands })];

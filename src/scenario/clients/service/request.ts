@@ -115,7 +115,8 @@ async function readAnswer(response: IncomingMessage, { status: wanted, answer }:
     return { outcome: 'indeterminate', code: 'BAD_BODY', message };
   }
   const { location } = response.headers;
-  const detail = location === undefined ? maskOutput(text) : `a redirect to ${maskOutput(location).replace(/\?.*/, '')}`;
+  const detail =
+    location === undefined ? maskOutput(text) : `a redirect to ${maskOutput(location).replace(/\?.*/, '')}`;
   const message = `HTTP ${status}: ${summarizeBody(detail) || (STATUS_CODES[status] ?? 'no text')}`;
   // An error may follow a commit, so no status proves that nothing was written.
   return { outcome: 'indeterminate', code: `HTTP_${status}`, message, status };

@@ -56,7 +56,8 @@ export async function openDump(path: string): Promise<DumpFile> {
     throw encodingError({ path: name, what: 'SQL', before: '' }, 'UTF-16');
   if (head.includes(0))
     throw new UsageError(`expected SQL or a pg_dump archive, got ${name}, which is neither`, { code: 'DATA_INVALID' });
-  const read: DumpFile['read'] = head.toString('hex', 0, 3) === 'efbbbf' ? (onRead) => dropMark(unpacked(onRead)) : unpacked;
+  const read: DumpFile['read'] =
+    head.toString('hex', 0, 3) === 'efbbbf' ? (onRead) => dropMark(unpacked(onRead)) : unpacked;
   return { path, name, format: 'sql', expectedBytes, read };
 }
 

@@ -35,7 +35,12 @@ export function createShaper({ start }: Pick<Facts, 'start'>): Shaper {
       .replaceAll(PATH, '#')
       .replaceAll(HOST, '#')
       .replaceAll(NO_NAME, '#');
-    const shape = words.replaceAll(node, '#').replaceAll(NUMBER, '#').replaceAll(LIST, '#').replace(LAST_VALUE, HIDDEN).slice(0, LONGEST_SHAPE);
+    const shape = words
+      .replaceAll(node, '#')
+      .replaceAll(NUMBER, '#')
+      .replaceAll(LIST, '#')
+      .replace(LAST_VALUE, HIDDEN)
+      .slice(0, LONGEST_SHAPE);
     shapes.set(message, shape);
     return shape;
   };
