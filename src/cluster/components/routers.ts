@@ -22,7 +22,7 @@ import {
   vipManagerPgbouncerRouter,
 } from './pgbouncer/router.js';
 import { restartPgbouncers } from './pgbouncer/restart.js';
-import { POOLER_NAMES, type RouterName } from './router-models.js';
+import type { RouterName } from './router-models.js';
 import type { RoutedNodes, Router } from './router.js';
 import { vipManagerHaproxyRouter, vipManagerRouter } from './vip-manager/router.js';
 import { serviceRouter } from './kube-service/router.js';
@@ -152,13 +152,6 @@ export async function resetRouters(
   // Beside PostgreSQL: routes lead through these, but none of them owns them.
   const poolers = patroniNodes(cluster).filter(({ ports }) => ports.has('pgbouncer'));
   await Promise.all([...routers, restartPgbouncers(engine, poolers, signal)]);
-}
-
-/** Whether a pooler is known to run anywhere in the cluster. */
-export function hasPooler({ pooler, nodes }: Pick<Cluster, 'pooler' | 'nodes'>): boolean {
-  const isPooler = ({ role, ports }: StackNode): boolean =>
-    POOLER_NAMES.some((name) => name === role || ports.has(name));
-  return pooler !== undefined || nodes.some(isPooler);
 }
 
 /** Waits until every router knows the roles of the servers. @throws EnvironmentError, as the routers do. */

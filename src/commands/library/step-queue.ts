@@ -18,6 +18,7 @@ import { versionIssues } from '../../scenario/file/checks/versions.js';
 import { withImpliedAddOns } from '../../scenario/file/implied-add-ons.js';
 import { stepVariant } from '../../scenario/file/step-variant.js';
 import { resolveStepNames, showNodesInIssues } from '../../scenario/file/node-names.js';
+import { maskScenario } from '../../scenario/file/mask.js';
 
 interface Request {
   /** Called when it is the request's turn. Null: there is nothing to do. */
@@ -139,7 +140,9 @@ function nextStep(input: StepInput, scenario: Scenario, context: StackContext): 
     ? resolveAndCheck(step, scenario, context)
     : explain(error?.issues ?? [], source, { schema, variantOf: stepVariant });
   if (step && problems.length === 0) return step;
-  const lines = problems.map(({ message }) => `${JSON.stringify(input)}: ${message}`);
+  // A test's error is stored with its run.
+  const [shown] = maskScenario({ steps: [input] }).steps;
+  const lines = problems.map(({ message }) => `${JSON.stringify(shown)}: ${message}`);
   throw new UsageError(lines.join('\n'), { code: 'STEP_INVALID' });
 }
 

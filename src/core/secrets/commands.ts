@@ -30,9 +30,8 @@ export function listArguments(command: string): string[] {
     if (isProgram || /^(?:--[\w-]+|-\w)$/.test(word)) return [];
     // A webhook has its secret at the end of its path.
     const parts = [word, ...word.split(BETWEEN_PARTS), /:\/\/.*\/([^/]+)$/.exec(word)?.[1] ?? ''];
-    return parts
-      .map((part) => part.replace(/\/$/, ''))
-      .filter((part) => part.length > 4 || (/^-[pP]$/.test(before) && /[a-z]/i.test(part)));
+    const isPassword = /^-[pP]$/.test(before) || /^-[pP]./.test(word);
+    return parts.map((part) => part.replace(/\/$/, '')).filter((part) => part.length > 4 || (isPassword && /[a-z]/i.test(part)));
   });
 }
 

@@ -29,12 +29,12 @@ it.each([
   'curl -u bob:§ http://localhost/',
   "ALTER ROLE app PASSWORD '§' VALID UNTIL 'infinity'",
   '<password>§</password>',
-])('hides only the password of %s', (line) => {
+])('hides only the password of %s', async (line) => {
   const holds = (password: string): void => {
     expect(maskOutput(line.replace('§', () => password))).toBe(line.replace('§', '[hidden]'));
   };
   holds('[hidden]');
-  fc.assert(fc.property(fc.stringMatching(/^[a-zA-Z]{6}[\w+~.-]{0,8}[a-z0-9]$/), holds), { seed: 1, numRuns: 20 });
+  await fc.assert(fc.property(fc.stringMatching(/^[a-zA-Z]{6}[\w+~.-]{0,8}[a-z0-9]$/), holds), { seed: 1, numRuns: 20 });
 });
 
 it.each([

@@ -71,7 +71,7 @@ it('stores no secret, and the copy loads for judging and runs again', async () =
     expect(parse(stringify(read))).toEqual(parse(text));
     expect(await loadToRun(copy, {})).toEqual(scenario);
   };
-  await fc.assert(fc.asyncProperty(fc.stringMatching(/^([\w*+~!.-]{0,8}\w)?$/), holds), { seed: 1, numRuns: 10 });
+  await fc.assert(fc.property(fc.stringMatching(/^([\w*+~!.-]{0,8}\w)?$/), holds), { seed: 1, numRuns: 10 });
 });
 
 it('loads a scenario in which 0.16.0 has hidden any part of a text or a name', async () => {
@@ -105,7 +105,7 @@ it('loads a scenario in which 0.16.0 has hidden any part of a text or a name', a
     expect(scenario.clients).toMatchObject((parse(text) as { clients: object }).clients);
   };
   const reach = fc.nat(8);
-  await fc.assert(fc.asyncProperty(fc.nat(), reach, reach, holds), { seed: 1, numRuns: 100 });
+  await fc.assert(fc.property(fc.nat(), reach, reach, holds), { seed: 1, numRuns: 100 });
 });
 
 it("names the user's steps by their lines, and quotes our own", async () => {

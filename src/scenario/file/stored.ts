@@ -55,7 +55,10 @@ function formatKey(scenario: object, path: TextPath): string {
 
 function listHidden(scenario: unknown): TextPath[] {
   const paths: TextPath[] = [];
-  mapTexts(scenario, (path, text) => void (text.includes(HIDDEN) && paths.push(path)));
+  mapTexts(scenario, (path, text) => {
+    if (text.includes(HIDDEN)) paths.push(path);
+    return undefined;
+  });
   return paths;
 }
 

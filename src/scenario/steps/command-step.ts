@@ -32,7 +32,7 @@ export function commandTraits(
   command: string | readonly string[],
   own: Pick<ActionTraits, 'needsPatroni' | 'addOns'>,
 ): StepTraits {
-  const { id, target, hold, background, undo, at = 'your own' } = step;
+  const { id, target, hold, background, undo, at = 'exec' in step ? 'your command' : 'your SQL' } = step;
   const text = [command].flat().join(' ');
   const words = 'exec' in step ? listPatronictlWords(text).join(' ') : '';
   const label = isOwnCommand(command) ? text : [words, at].filter(Boolean).join(', ');

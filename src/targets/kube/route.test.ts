@@ -42,7 +42,10 @@ async function openSocketTo(port: number): Promise<string> {
   const path = await newPrivateSocket();
   const server = createServer((client) => {
     const far = connect(port, '127.0.0.1').on('error', () => client.destroy());
-    client.on('error', () => far.destroy()).pipe(far).pipe(client);
+    client
+      .on('error', () => far.destroy())
+      .pipe(far)
+      .pipe(client);
   });
   await once(server.listen(path).unref(), 'listening');
   return path;

@@ -53,7 +53,7 @@ const RETRACTIONS: readonly { by: string; kind: string; applies: (tested: Tested
   },
 ];
 
-export const RETRACTED = 'It passed, but a later release has retracted that pass.';
+const RETRACTED = 'It passed, but a later release has retracted that pass.';
 
 /** Why a pass proves nothing, in a sentence; undefined if it stands. */
 export function explainRetraction(tested: Tested): string | undefined {

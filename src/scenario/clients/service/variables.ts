@@ -15,7 +15,7 @@ export interface Login extends Pick<RouteEndpoint, 'hosts' | 'targetSessionAttrs
 }
 
 /** The names of the variables that every service gets which the harness starts. */
-export const DATABASE_VARIABLE: RegExp =
+const DATABASE_VARIABLE: RegExp =
   /^((JDBC_)?DATABASE_URL|PG(HOST|PORT|USER|PASSWORD|DATABASE|SSLMODE|TARGETSESSIONATTRS))$/;
 
 /** With these, libpq would go to another server than PGHOST, or refuse ours. */
