@@ -31,7 +31,9 @@ export function listArguments(command: string): string[] {
     // A webhook has its secret at the end of its path.
     const parts = [word, ...word.split(BETWEEN_PARTS), /:\/\/.*\/([^/]+)$/.exec(word)?.[1] ?? ''];
     const isPassword = /^-[pP]$/.test(before) || /^-[pP]./.test(word);
-    return parts.map((part) => part.replace(/\/$/, '')).filter((part) => part.length > 4 || (isPassword && /[a-z]/i.test(part)));
+    return parts
+      .map((part) => part.replace(/\/$/, ''))
+      .filter((part) => part.length > 4 || (isPassword && /[a-z]/i.test(part)));
   });
 }
 

@@ -34,7 +34,10 @@ it.each([
     expect(maskOutput(line.replace('§', () => password))).toBe(line.replace('§', '[hidden]'));
   };
   holds('[hidden]');
-  await fc.assert(fc.property(fc.stringMatching(/^[a-zA-Z]{6}[\w+~.-]{0,8}[a-z0-9]$/), holds), { seed: 1, numRuns: 20 });
+  await fc.assert(fc.property(fc.stringMatching(/^[a-zA-Z]{6}[\w+~.-]{0,8}[a-z0-9]$/), holds), {
+    seed: 1,
+    numRuns: 20,
+  });
 });
 
 it.each([

@@ -14,14 +14,17 @@ function findProof(isActive: (request: number) => boolean, from = Infinity): num
   return Infinity;
 }
 
-it.each([0, 0.05, 0.15, 0.3, 0.5, 0.9, 1])('tells a service from an agent that is active %d of the time', async (share) => {
-  const draws = await fc.sample(fc.noBias(fc.nat(999)), { seed: 1, numRuns: 24_000 });
-  const isActive = (): boolean => (draws.pop() ?? 0) < 1000 * share;
-  for (let count = 0; count < 200; count++) {
-    expect(findProof(isActive)).toBe(Infinity);
-    expect(findProof(isActive, 1)).toBe(4);
-  }
-});
+it.each([0, 0.05, 0.15, 0.3, 0.5, 0.9, 1])(
+  'tells a service from an agent that is active %d of the time',
+  async (share) => {
+    const draws = await fc.sample(fc.noBias(fc.nat(999)), { seed: 1, numRuns: 24_000 });
+    const isActive = (): boolean => (draws.pop() ?? 0) < 1000 * share;
+    for (let count = 0; count < 200; count++) {
+      expect(findProof(isActive)).toBe(Infinity);
+      expect(findProof(isActive, 1)).toBe(4);
+    }
+  },
+);
 
 it('accepts a service that connects late, and no polling that begins late', () => {
   expect(findProof(() => false, 7)).toBe(10);

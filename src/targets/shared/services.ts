@@ -6,12 +6,17 @@ import type { FoundProject } from './target.js';
 import { maskPasswords } from '../../core/secrets/places.js';
 
 /** What the services of these scenarios will do on the user's cluster, as sentences for a plan. */
-export function announceServices(scenarios: readonly Scenario[], { description, way, lacksRole }: FoundProject): string[] {
+export function announceServices(
+  scenarios: readonly Scenario[],
+  { description, way, lacksRole }: FoundProject,
+): string[] {
   const role = way?.role === undefined ? 'the superuser' : `the role ${way.role}`;
   const services = scenarios.flatMap(({ clients }) => clientsOf(clients)).filter(({ url }) => url !== undefined);
   const sentences = services.flatMap((service) => {
     const { name, url, command, image, stored, rate = 1000 / CLIENT_LOAD.intervalMs } = service;
-    const lines = [`The service ${name} gets ${chooseMethod(service)} ${maskPasswords(url ?? '')} at ${rate}/s. What it writes stays.`];
+    const lines = [
+      `The service ${name} gets ${chooseMethod(service)} ${maskPasswords(url ?? '')} at ${rate}/s. What it writes stays.`,
+    ];
     if ((command ?? image) && lacksRole) lines.push(`${name} is not started until --via names a role for it.`);
     else if (command ?? image)
       lines.push(`${name} is started with the login of ${role} to the database ${description.database}.`);
