@@ -1,7 +1,7 @@
 import type { LogError } from '../../history/log-error.js';
 import { OF_TRACE, parseLogEntry, type LogEntry } from './log-entry.js';
 import { tagOf } from './log-tags.js';
-import { formatMessage } from './quoted-text.js';
+import { formatMessage } from './format-message.js';
 
 export type LogPosition = Pick<LogError, 't' | 'unc' | 'src' | 'node' | 'lineNumber' | 'source'>;
 export type ReadError = Omit<LogError, 'id' | 'kind' | 'count'>;
@@ -60,10 +60,7 @@ export class ErrorReader {
   private isInTraceback = false;
   private output: { text: string; t: number } | undefined;
 
-  constructor(
-    private readonly onError: (error: ReadError) => void,
-    private readonly members: readonly string[] = [],
-  ) {}
+  constructor(private readonly onError: (error: ReadError) => void) {}
 
   read(whole: string, at: LogPosition): void {
     const line = whole.slice(0, LONGEST_LINE);
@@ -147,10 +144,7 @@ export class ErrorReader {
 
   private report({ program, parts, at, isWarning }: OpenError): void {
     if (NOISE.some((pattern) => pattern.test(parts.join(': ')))) return;
-    const message = parts
-      .filter(Boolean)
-      .map((part) => formatMessage(part, this.members))
-      .join(': ');
+    const message = parts.filter(Boolean).map(formatMessage).join(': ');
     const tag = tagOf(message);
     if (message !== '') this.onError({ ...at, program, message, ...(tag && { tag }), ...(isWarning && { isWarning }) });
   }

@@ -12,13 +12,10 @@ export class ErrorRecorder {
   private readonly batch = new Map<string, ReadError & { count: number }>();
   private batchBeganMs = -Infinity;
 
-  constructor(
-    private readonly record: RecordEvent,
-    private readonly members: readonly string[] = [],
-  ) {}
+  constructor(private readonly record: RecordEvent) {}
 
   read(line: string, at: LogPosition): void {
-    const reader = this.readers.get(at.source) ?? new ErrorReader((error) => this.count(error), this.members);
+    const reader = this.readers.get(at.source) ?? new ErrorReader((error) => this.count(error));
     this.readers.set(at.source, reader);
     reader.read(line, at);
   }
