@@ -151,7 +151,10 @@ describe('campaign', () => {
     ['a change that cannot be told', 24_900, 2, 'inconclusive'],
   ])('compares with a baseline: %s', async (_what, ms, expected, outcome) => {
     const baseline = baselineFile(campaignAround(22_700, 3));
-    const resume = await stored(campaignAround(ms, 4));
+    const campaign = campaignAround(ms, 4);
+    // The comparisons of early releases are retracted.
+    for (const round of campaign.cells.flatMap(({ rounds }) => rounds)) round.harnessVersion = packageVersion();
+    const resume = await stored(campaign);
     const { exitCode, stdout } = await run(undefined, { resume, baseline, json: true });
     expect(JSON.parse(stdout)).toMatchObject({ comparison: { outcome } });
     expect(exitCode).toBe(expected);

@@ -10,6 +10,7 @@ import { PASSWORD_STAND_IN } from '../components/pgbouncer/twin-paths.js';
 /** Where the files of HAProxy, PgBouncer, keepalived, vip-manager and etcd have a secret. */
 const IN_FILE =
   /(\bstats\s+auth\s+[^\s:]*:|\bauth_pass\s+|\buser\s+\S+\s+(?:insecure-)?password\s+|(?:password|token)"?\s*[=:]\s*"?|Authorization:?\\?\s+"?(?:\w+\\?\s+)?)([^\s"\\]+)/gi;
+const WITH_FILES = ['pgbouncer', 'haproxy'];
 /** What a twin has in the place of the user's secrets. */
 const STAND_IN = new RegExp(`^(?:(?:secret|token)\\d+|hidden|redacted|simple|${PASSWORD_STAND_IN})$`, 'i');
 /** The parameter of an application, and not of an extension that we know. */
@@ -21,7 +22,7 @@ export function hideInStack([key, ...rest]: TextPath, text: string): string | un
   const names = rest.filter((step) => typeof step === 'string');
   if (key === 'postgresql') return hideInSetting(['parameters', ...names], text);
   if (key === 'patroni' || key === 'local' || key === 'tags') return hideInSetting(names, text);
-  if (key !== 'pgbouncer' && key !== 'haproxy' && !(key === 'programs' && names[0] === 'file')) return undefined;
+  if (!WITH_FILES.includes(String(key)) && !(key === 'programs' && names[0] === 'file')) return undefined;
   return text.replace(IN_FILE, (all, before: string, value: string) =>
     STAND_IN.test(value) ? all : before + rememberSecret(value),
   );

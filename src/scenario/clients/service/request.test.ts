@@ -71,6 +71,6 @@ it('takes no answer for a success that is cut off or late', async () => {
 
 it('hides a secret that an error repeats, also where the quotation ends in it', async () => {
   const echo: RequestListener = ({ headers }, response) =>
-    response.writeHead(500).end('x'.repeat(192) + JSON.stringify(headers['x-shop']));
-  expect((await ask(echo, { headers: { 'X-Shop': '${SHOP}' } })).message).toMatch(/x"\*\*\*"$/);
+    response.writeHead(500).end('x'.repeat(191) + JSON.stringify(headers['x-shop']));
+  expect((await ask(echo, { headers: { 'X-Shop': '${SHOP}' } })).message).toMatch(/x"\[hidden\]$/);
 });
