@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { campaignCommand } from '../../cli/campaign/campaign.js';
+import { packageVersion } from '../../core/paths.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { parseRequest } from '../request/request.js';
@@ -189,7 +190,10 @@ describe('several scenarios', () => {
     const outagesMs = [22_700, 33_000, 2500, 2500];
     for (const [index, { directory, checked }] of members.entries()) {
       for (const [place, cell] of checked.campaign.cells.entries())
-        cell.rounds = roundsAround(outagesMs[2 * index + place] ?? 0, 8, { seed: 1 + 2 * index + place });
+        cell.rounds = changed(
+          roundsAround(outagesMs[2 * index + place] ?? 0, 8, { seed: 1 + 2 * index + place }),
+          () => ({ harnessVersion: packageVersion() }),
+        );
       await new CampaignStore(directory).write(analyse(checked.campaign));
     }
     const resume = join(own.out, 'campaigns', 'latest');
