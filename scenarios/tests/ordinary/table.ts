@@ -26,8 +26,6 @@ const undecided = (least: number, most: number): Answer => ({ verdict: 'inconclu
 const ttl = (seconds: number): Line => ({ file: /\.yml$/, text: `ttl: ${seconds}` });
 const NO_OUTAGE = pass(0, 0);
 const NO_FAILSAFE: Answer = { verdict: 'fail', outage: 'endless', line: { lacks: 'failsafe_mode' } };
-/** A session to a silent holder of a virtual IP ends with TCP's next retransmission, after 26 s or 53 s. */
-const RETRANSMISSION = { limit: '--rto 60s' };
 
 const TABLE: Readonly<Record<string, Setup>> = {
   'lone-patroni': {
@@ -173,7 +171,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     sound: {
       'leader-kill': pass(18, 31.1),
       'leader-stop': pass(0.5, 12.6),
-      'leader-network-loss': { ...pass(18, 31.1), ...RETRANSMISSION },
+      'leader-network-loss': pass(18, 31.1),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_OUTAGE,
     },
@@ -203,7 +201,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     sound: {
       'leader-kill': pass(20, 30.5),
       'leader-stop': pass(0, 7),
-      'leader-network-loss': { ...pass(20, 30.5), ...RETRANSMISSION },
+      'leader-network-loss': pass(20, 30.5),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_OUTAGE,
     },

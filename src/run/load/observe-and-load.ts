@@ -46,7 +46,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     ? { free: await confirmPassThrough(cluster, targets.direct, settings.passThrough) }
     : {};
   const inForce = { kind: 'config', id: 0, ...stamp(run, 'patroni-rest'), ...found, ...free } as const;
-  const config = chooseTimeouts(inForce, scenario.load, targets);
+  const config = chooseTimeouts(inForce, scenario.load, targets, cluster.way?.virtualIps);
   record(config);
   await recordBootstrap(cluster, targets.direct, run.clock, record);
   const logsDir = run.directory.file('logs');

@@ -30,6 +30,15 @@ it.each([
   ['nodes whose commits wait for a standby', 'libpq', 3, SYNCHRONOUS, [41_000, 5000]],
   ['proxies that end sessions', 'haproxy', 2, { haproxy: { onMarkedDown: 'shutdown-sessions' } }, [5000, 5000]],
   ['proxies that keep sessions', 'haproxy', 2, { haproxy: { onMarkedDown: '' } }, [47_000, 47_000]],
+  ['a virtual IP on the leader', 'vip-manager', 1, {}, [5000, 5000]],
+  ['a virtual IP of proxies', 'keepalived', 1, { vip: {} }, [5000, 5000]],
+  [
+    'a virtual IP of proxies that keep sessions',
+    'keepalived',
+    1,
+    { vip: {}, haproxy: { onMarkedDown: '' } },
+    [47_000, 47_000],
+  ],
   ['one proxy', 'haproxy', 1, {}, [47_000, 47_000]],
   [
     'nodes, with a timeout of its own',

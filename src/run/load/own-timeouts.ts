@@ -8,14 +8,21 @@ import { needsOwnTimeout, RECOMMENDED_ANSWER_MS, recommendWriteTimeoutMs } from 
 import type { Targets } from './targets.js';
 
 /** Notes in the records of the routes where the load has the recommended timeouts. A scenario's own timeout stays. */
-export function chooseTimeouts(config: EffectiveConfig, load: Scenario['load'], targets: Targets): EffectiveConfig {
+export function chooseTimeouts(
+  config: EffectiveConfig,
+  load: Scenario['load'],
+  targets: Targets,
+  virtualIps: readonly { address: string }[] = [],
+): EffectiveConfig {
   if (load.statementTimeout.ms !== USUAL_TIMEOUT_MS) return config;
   const timeouts = {
     connectTimeoutMs: load.connectTimeout.ms,
     writeTimeoutMs: recommendWriteTimeoutMs(config.patroni),
   };
+  const isVirtual = ({ write }: RouteRecord): boolean =>
+    virtualIps.some(({ address }) => write.startsWith(`${address}:`));
   const choose = <Route extends RouteRecord>(route: Route, on: EffectiveConfig, target?: RouteTarget): Route =>
-    needsOwnTimeout(on, target?.hosts.length ?? 0) ? { ...route, ...timeouts } : route;
+    needsOwnTimeout(on, target?.hosts.length ?? 0, isVirtual(route)) ? { ...route, ...timeouts } : route;
   const routes = config.routes?.map((route) =>
     choose(route, configOn(config, route), targets.routes.find(({ name }) => name === route.name)?.readWrite),
   );

@@ -1,5 +1,6 @@
 import { routerModelOf } from '../../cluster/components/router-models.js';
 import type { EffectiveConfig } from '../../history/events.js';
+import { routeOf } from '../../history/route.js';
 
 /** The timeouts that docs/reference/drivers.md recommends, and the routes on which the load has them. */
 
@@ -14,9 +15,13 @@ export function recommendWriteTimeoutMs({ synchronousMode, ttlMs, loopWaitMs }: 
 }
 
 /**
- * Whether only a client's own timeout ends its session at a silent host: it has a list of hosts, and nothing in front of
- * them. A timeout would hide a proxy that leaves sessions at a silent server, so the clients of such a one have none.
+ * Whether only a client's own timeout ends its session at a silent host: it has a list of hosts or a virtual IP, and no
+ * proxy on another host. A timeout would hide a proxy that leaves sessions at a silent server, so the clients of such a
+ * one have none. `isVirtual`: the user's own cluster has a virtual IP at the route's address.
  */
-export function needsOwnTimeout(config: EffectiveConfig, hosts: number): boolean {
-  return hosts > 1 && (!routerModelOf(config).untilDropped || config.haproxy?.onMarkedDown === 'shutdown-sessions');
+export function needsOwnTimeout(config: EffectiveConfig, hosts: number, isVirtual = false): boolean {
+  const { untilDropped, movesAddress } = routerModelOf(config);
+  const hasProxy = isVirtual ? routeOf(config).service !== undefined : untilDropped !== undefined;
+  const canLosePeer = hosts > 1 || isVirtual || movesAddress === true || config.vip !== undefined;
+  return canLosePeer && (!hasProxy || config.haproxy?.onMarkedDown === 'shutdown-sessions');
 }

@@ -39,7 +39,7 @@ export function measureRetransmission(
 ): Timer[] {
   // Under an RTO, the load's default timeout is raised until it decides nothing.
   const ownMs = scenario.load.statementTimeout.ms;
-  const timeoutMs = ownMs < USUAL_TIMEOUT_MS ? ownMs : Infinity;
+  const timeoutMs = ownMs < USUAL_TIMEOUT_MS ? ownMs : (routeOf(route.facts.config).writeTimeoutMs ?? Infinity);
   return measureWait({ fromMs: write.startMs, toMs: write.t }, route, { timeoutMs, measuredMs: durationOf(wait) });
 }
 
