@@ -228,8 +228,11 @@ describe('a pass that a later release has retracted', () => {
     ['0.15.0', { userOptions: { rpoMs: 0 }, projectOptions: '--ssh db1' }, 2],
     ['0.15.0', { userOptions: { rpoMs: 0 } }, 0],
     ['0.15.0', { projectOptions: '--ssh db1' }, 0],
-    ['0.16.0', { userOptions: { ...userOptions, config: ['cluster'], rpoMs: 0 }, projectOptions: '--ssh db1' }, 0],
-    ['0.16.0', { userOptions, recordedBy: ['0.15.0'] }, 2],
+    ['0.16.0', { userOptions }, 2],
+    ['0.16.0', { userOptions: { config: ['cluster'] } }, 2],
+    ['0.16.0', { userOptions: { rpoMs: 0 }, projectOptions: '--ssh db1' }, 0],
+    ['0.17.0', { userOptions: { ...userOptions, config: ['cluster'], rpoMs: 0 }, projectOptions: '--ssh db1' }, 0],
+    ['0.17.0', { userOptions, recordedBy: ['0.16.0'] }, 2],
     ['0.13.0', { userOptions, verdict: 'fail' }, 1],
     ['1.0.0', { userOptions }, 0],
   ] as const)('a run of %s with %j ends with %i', async ([harnessVersion, changes, expected]) => {

@@ -112,14 +112,14 @@ describe("a change of the user's files", () => {
   it.for<[Edit, string, string]>([
     [['retry_timeout: 10', 'retry_timeout: 4'], 'short-retry-timeout', 'leader-short-cuts'],
     [['synchronous_mode: true', 'synchronous_mode: false'], 'asynchronous', 'leader-diverged'],
-    [[' on-marked-down shutdown-sessions', ''], 'no-shutdown-sessions', 'leader-network-loss'],
+    [[' on-marked-down shutdown-sessions', ''], 'no-shutdown-sessions', 'leader-kill'],
   ])('has its price: %j', async ([edit, rule, scenario]) => {
     const [before, after] = [await measure(6000), await measure(6000, [edit])];
     const { result, newRisks } = compare(after, before);
     expect(newRisks).toContainEqual(expect.objectContaining({ rule, scenario }));
     expect(result.headline).toMatch(/new risks?\.$/);
     expect(toMarkdown(campaignPage(result)).split('<details')[0]).toContain(
-      `patroni-chaos campaign ${scenario} --config`,
+      scenario === result.scenario ? 'have tested it.' : `patroni-chaos campaign ${scenario} --config`,
     );
     expect(compare(before, after).removedRisks).toContainEqual(expect.objectContaining({ rule }));
   });

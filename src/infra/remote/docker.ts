@@ -26,7 +26,7 @@ export function dockerRemote({ docker, clock, tools: helper, network }: DockerAc
     const inspected = await found(docker.getContainer(containerId).inspect());
     if (!inspected) return { is: 'down', isGone: true };
     const { Running, Paused, StartedAt } = inspected.State;
-    if (!Running || switchedOff.get(containerId) === StartedAt) return { is: 'down' };
+    if (!Running || (switchedOff.has(containerId) && switchedOff.get(containerId) === StartedAt)) return { is: 'down' };
     const ip = addressIn(inspected, network);
     return { is: Paused ? 'frozen' : 'up', bootId: StartedAt, ...(ip === '' ? {} : { ip }) };
   };

@@ -60,8 +60,7 @@ function describeSparedClients({ facts, leadership: { causedBy } }: Analysis): s
 function describeOwnTimeouts({ facts, injections }: Analysis): string | undefined {
   const { connectTimeoutMs = 0, writeTimeoutMs } = routeOf(facts.config);
   if (writeTimeoutMs === undefined || !injections.some(isSilenced)) return undefined;
-  const timeouts = `${formatBound(connectTimeoutMs)} for a connection and ${formatBound(writeTimeoutMs)} for a write`;
-  return `Clients without timeouts, which hang at a silent host. Ours wait ${timeouts} (docs/reference/drivers.md).`;
+  return `Clients without timeouts, which hang. Ours: connect ${formatBound(connectTimeoutMs)}, write ${formatBound(writeTimeoutMs)}.`;
 }
 
 /** The published ports of a stopped container refuse at once. */

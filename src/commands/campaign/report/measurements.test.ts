@@ -38,6 +38,8 @@ it("adds up a second primary's erased writes in the row of lost writes, which ge
   );
   const count = result.splitBrain.staleWrites;
   expect(print(result)).toMatch(
-    new RegExp(`· lost writes .*${2 * count} direct writes to a second primary were erased \\(2 of 2 rounds\\)`),
+    new RegExp(
+      `· lost writes .*${2 * count} direct writes to a second primary were erased \\(2 of 2 rounds, over up to 9.60 s\\)`,
+    ),
   );
 });

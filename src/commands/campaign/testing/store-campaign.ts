@@ -10,7 +10,7 @@ export function storeNight(reports: string, day: number, campaign: Campaign): st
   const directory = join(reports, campaign.scenario, 'campaigns', name);
   const cells = campaign.cells.map((cell) => ({
     ...cell,
-    rounds: cell.rounds.map((round) => ({ harnessVersion: '0.16.0', ...round })),
+    rounds: cell.rounds.map((round) => ({ harnessVersion: '0.17.0', ...round })),
   }));
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, 'campaign.json'), JSON.stringify(analyse({ ...campaign, cells, startedAt })));

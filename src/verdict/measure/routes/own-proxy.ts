@@ -19,12 +19,21 @@ export interface OwnProxy {
  * Null where the route has no proxy there, or no client wrote through it: they had another one, or their commits
  * waited for a synchronous standby.
  */
-export function ownProxyOf({ start, config, acks }: Facts, cause: Injection | null | undefined): OwnProxy | null {
+export function ownProxyOf(
+  { start, config, acks, faults }: Facts,
+  cause: Injection | null | undefined,
+): OwnProxy | null {
   if (!config || !cause?.step || !cause.effective) return null;
   if (traitsOf(cause.step).failureMode(config.patroni) !== 'isolated') return null;
   const proxy = namesBeside(start?.nodes ?? [], cause.node).find((name) => isProxyOf(name, routeOf(config)));
   if (proxy === undefined) return null;
-  const [fromMs, toMs] = [cause.effective.t + cause.effective.unc, cause.healing?.t ?? Infinity];
+  // The programs of a host are cut off one after the other.
+  const { step: index, t: cutMs } = cause.effective;
+  const ofProxy = faults.find(
+    ({ stage, node, step, t }) => stage === 'effective' && node === proxy && step === index && t > cutMs,
+  );
+  const cut = ofProxy ?? cause.effective;
+  const [fromMs, toMs] = [cut.t + cut.unc, cause.healing?.t ?? Infinity];
   const during = acks.filter(({ node, startMs, t }) => node === cause.node && startMs > fromMs && t < toMs);
   return during.length === 0 ? null : { proxy, acks: during };
 }
