@@ -36,7 +36,7 @@ import { addDrillOptions } from './options/ssh-options.js';
 import { shortenHelp, shortenMainHelp, formatExitCodes } from './help-text.js';
 import { fitMessage } from './messages.js';
 import { addConfigOptions } from './options/config-options.js';
-import type { StackOptions } from '../commands/request/parts.js';
+import type { ValidateFlags } from './scenarios/validate.js';
 
 // Each command's module is loaded when called: loading all of them takes longer than most commands run.
 const EXIT_CODES = formatExitCodes({
@@ -133,14 +133,25 @@ export function program(finish: (result: CommandResult) => void): Command {
         (await import('./scenarios/list.js')).listCommand({ ...options, words }),
       ),
     );
-  addChoices(cli.command('validate'))
+  const validate = addChoices(addSelection(cli.command('validate')))
     .description('check scenarios, your configuration and the chosen versions; starts no cluster, but can build images')
-    .argument('[name|file.yaml...]', 'scenarios or stack files; with none, only --config is checked')
+    .option(
+      '--print-cluster',
+      'print only the block of audit-answers.yaml that states the hosts and routes of --config',
+    )
     .action(
-      act(async (files: string[], options: StackOptions) =>
-        (await import('./scenarios/validate.js')).validateCommand({ ...options, files }),
+      act(async (files: string[], options: ValidateFlags) =>
+        (await import('./scenarios/validate.js')).validateAsRun(files, options),
       ),
+    )
+    .addHelpText(
+      'after',
+      '\nIt also takes stack files, and the other options of `run`. Without a scenario, it checks only --config.',
     );
+  for (const option of run.options.filter(
+    ({ long }) => long !== '--help-all' && validate.options.every((own) => own.long !== long),
+  ))
+    validate.addOption(Object.assign(new Option(option.flags), option).hideHelp());
   cli
     .command('samples')
     .description('copy a sample cluster, scenario and test project into a folder')

@@ -33,10 +33,28 @@ export class ChaosError extends Error {
   }
 }
 
+/** What the user can do next, and the options that this names. */
+export interface Advice {
+  hint: string;
+  advises?: readonly string[];
+}
+
 /** Wrong usage or an invalid scenario file: exit 64. */
 export class UsageError extends ChaosError {
-  constructor(message: string, options: { code?: string; hint?: string | undefined; cause?: unknown } = {}) {
+  /** The options that its message or hint advises, such as `--env-file`, for a command that takes them another way. */
+  readonly advises: readonly string[];
+
+  constructor(
+    message: string,
+    options: {
+      code?: string;
+      hint?: string | undefined;
+      cause?: unknown;
+      advises?: readonly string[] | undefined;
+    } = {},
+  ) {
     super(message, { code: 'USAGE', ...options, exitCode: ExitCode.usage });
+    this.advises = options.advises ?? [];
   }
 }
 

@@ -5,6 +5,7 @@ import { isLocal, isSameHost, LOOPBACK, parseHost } from '../cluster/source/addr
 import type { Machine, ServiceName } from './machines.js';
 import type { Network } from './network.js';
 import type { Origin, Sourced } from '../cluster/source/origin.js';
+import type { StatedHosts } from './stated-hosts.js';
 import type { Launch, SourceHost } from '../cluster/source/source.js';
 
 const MOST_OF_A_KIND = 8;
@@ -31,6 +32,7 @@ export class Hosts {
   constructor(
     readonly network: Network,
     private readonly layout: Layout,
+    private readonly stated?: StatedHosts,
   ) {
     this.nodes = Object.keys(layout.nodes).filter((name) => name.startsWith('patroni'));
     const given = network.machines.filter(({ file }) => file);
@@ -49,6 +51,7 @@ export class Hosts {
     const getPath = ({ launch }: Item): string => launch.files[0]?.path ?? '';
     const found = new Map<Item, string>();
     for (const item of items) if (item.launch.host) found.set(item, this.reached(item.launch.host));
+    const stated = items[0] && this.listStated(items[0].launch);
     const byPath = (item: Item): string | undefined => {
       const host = this.namedByPath(getPath(item));
       // A name in the paths of several launches is that of a common folder.
@@ -57,17 +60,38 @@ export class Hosts {
     for (const sign of [byPath, ...signs])
       for (const item of items.filter((one) => !found.has(one))) {
         const host = sign(item);
-        if (host !== undefined && ![...found.values()].includes(host)) found.set(item, host);
+        if (host !== undefined && ![...found.values()].includes(host) && (stated?.includes(host) ?? true))
+          found.set(item, host);
       }
     return items.map((item) => {
-      const value = found.get(item) ?? guess?.(item, [...found.values()]) ?? this.addProxy();
+      const taken = [...found.values()];
+      const answered = stated?.find((host) => !taken.includes(host));
+      const value = found.get(item) ?? answered ?? guess?.(item, taken) ?? this.addProxy();
       const origin: Origin = found.has(item)
         ? { kind: 'stated' }
-        : { kind: 'assumption', subject: `the host of ${getPath(item)}`, assumed: value, option: '--ssh HOST' };
+        : answered === undefined
+          ? { kind: 'assumption', subject: `the host of ${getPath(item)}`, assumed: value, option: '--ssh HOST' }
+          : { kind: 'answer' };
       found.set(item, value);
       if (!item.launch.host) this.label(value, getPath(item), items.map(getPath));
       return { ...item, host: { value, origin } };
     });
+  }
+
+  /** The hosts on which the user's answers have the program of a loose file. Undefined: its source or a guess decides. */
+  listStated({ program, host }: Launch): string[] | undefined {
+    const { stated } = this;
+    if (!stated || host) return undefined;
+    return stated.list(program).map((name) => {
+      const standIn = stated.findStandIn(name) ?? this.reached({ name });
+      if (!stated.names.has(standIn)) stated.names.set(standIn, name);
+      this.labelled.set(name.toLowerCase(), standIn);
+      return standIn;
+    });
+  }
+
+  listLabels(): Map<string, string> {
+    return new Map([...this.labelled].toReversed().map(([label, host]) => [host, label]));
   }
 
   private label(host: string, path = '', paths: readonly string[] = []): void {

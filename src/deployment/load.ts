@@ -19,7 +19,9 @@ import { Hosts } from './hosts.js';
 import { PROGRAM_KINDS } from './registry.js';
 import { Findings } from '../cluster/source/section.js';
 import type { Source } from '../cluster/source/source.js';
-import { findSharedMachines } from './shared-machines.js';
+import { stateAddresses } from './own-addresses.js';
+import { findSharedMachines, findSourceHost } from './shared-machines.js';
+import { StatedHosts } from './stated-hosts.js';
 
 /** What a step of `loadDeployment` may ask for, once an earlier step has added it. */
 export interface Loading extends Programs {
@@ -29,10 +31,14 @@ export interface Loading extends Programs {
   nodes: PlacedNodes;
   servers: ResolvedServers;
   hosts: Hosts;
+  statedHosts?: StatedHosts | undefined;
 }
 
 /** A deployment with the texts that it was loaded from. */
-export interface LoadedDeployment extends Deployment, Pick<Loading, 'parsed' | 'nodes'> {}
+export interface LoadedDeployment extends Deployment, Pick<Loading, 'parsed' | 'nodes' | 'statedHosts'> {
+  /** The names that the paths of their files give to hosts: proxy1 is lb1. */
+  hostLabels: ReadonlyMap<string, string>;
+}
 
 /** Each program's files, parsed once. */
 export interface ParsedFiles {
@@ -49,17 +55,31 @@ export async function loadDeployment(source: Source, findings: Findings): Promis
   const read = { source, findings, parsed: await parseFiles(source, findings) };
   const placed = { ...read, nodes: await placeNodes(read) };
   // HAProxy's servers tell of nodes whose files are not given.
-  const served = { ...placed, servers: resolveServers(placed) };
+  const statedHosts = source.stated?.hosts && new StatedHosts(source.stated.hosts);
+  const served = { ...placed, servers: resolveServers(placed), statedHosts };
+  statedHosts?.placeNodes(placed.nodes);
+  stateAddresses(source, placed.nodes, statedHosts, findings);
   const withEtcd = { ...served, etcd: resolveEtcd(served) };
   const patroni = resolvePatroni(withEtcd);
-  const withHosts = { ...withEtcd, patroni, hosts: new Hosts(placed.nodes.network, patroni.layout) };
+  const withHosts = { ...withEtcd, patroni, hosts: new Hosts(placed.nodes.network, patroni.layout, statedHosts) };
   const withVirtualIp = { ...withHosts, virtualIp: resolveVirtualIp(withHosts) };
   const withHaproxy = { ...withVirtualIp, haproxy: resolveHaproxy(withVirtualIp) };
   const { etcd, virtualIp, haproxy, parsed, nodes } = withHaproxy;
   const programs = { patroni, etcd, virtualIp, haproxy, pgbouncer: resolvePgbouncer(withHaproxy) };
   const sharedMachines = findSharedMachines(source, programs, nodes.network, findings);
   if (sharedMachines) patroni.layout.sharedMachines = sharedMachines;
-  return { ...assembleDeployment(programs, etcd.members?.size), parsed, nodes };
+  const deployment = assembleDeployment(programs, etcd.members?.size);
+  if (statedHosts) {
+    const { layout } = patroni;
+    const { movers, proxies, poolers } = deployment.clientPath;
+    const { names } = nodes.network.standIns;
+    const nameHost = (host: string): string | undefined =>
+      findSourceHost(source, names[host] ?? '')?.name ?? names[host];
+    statedHosts.placePrograms([...movers, ...proxies, ...poolers], layout, nameHost);
+    const machines = [...(sharedMachines ?? []), ...statedHosts.listMachines(layout)];
+    if (machines.length > 0) layout.sharedMachines = machines;
+  }
+  return { ...deployment, parsed, nodes, statedHosts, hostLabels: withHosts.hosts.listLabels() };
 }
 
 async function parseFiles(source: Source, findings: Findings): Promise<ParsedFiles> {

@@ -33,8 +33,12 @@ export interface Machine extends Record<ServiceName, Service> {
   file: Section | undefined;
   /** Those of its host, the surest first. It may announce another one by mistake. */
   addresses: string[];
+  /** The names of the source's hosts that have no node, such as the service of a proxy. They are never its own. */
+  otherHosts?: readonly string[];
   /** The address by which only HAProxy knows it. The nodes may use another network. */
   alias?: string;
+  /** The user's answers have no member of the DCS on its host. */
+  lacksDcs?: boolean;
   launch?: Launch | undefined;
   onHost?: NodeFacts | undefined;
   /** Its pg_hba.conf, its unit and its `custom_conf`, where the source has them. */
@@ -93,7 +97,10 @@ export function ownAddresses(machine: Machine, all: readonly Machine[], servers:
     Number(one.name === host.split('.')[0]) +
     Number(servers.some((server) => server.name === one.name && parseHost(server.host) === host));
   const declared = listDeclaredNames(machine);
-  const foreign = all.map(listDeclaredNames).flatMap((names) => (names[0] === declared[0] ? [] : names));
+  const foreign = [
+    ...all.map(listDeclaredNames).flatMap((names) => (names[0] === declared[0] ? [] : names)),
+    ...(machine.otherHosts ?? []).filter((name) => !declared.includes(name)),
+  ];
   const isCopied = (host: string): boolean => {
     if (foreign.includes(host) || declared.includes(host)) return foreign.includes(host);
     const rivals = all.filter((one) => one === machine || (claimsOf(one).includes(host) && hasSamePorts(one, machine)));

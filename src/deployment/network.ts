@@ -17,6 +17,7 @@ export class Network {
     machines: readonly Machine[] = [],
     private readonly servers: readonly Server[] = [],
     readonly virtualIps: readonly string[] = [],
+    private readonly proxyHosts: readonly string[] = [],
   ) {
     this.isTrial = isTrial(machines, servers);
     this.machines = machines.map((one) => ({
@@ -64,6 +65,7 @@ export class Network {
   announcedBy(machine: Machine, service: ServiceName): Address | undefined {
     const { announces } = machine[service];
     if (!announces) return undefined;
+    if (this.announcesProxy(machine) && service === 'postgres') return undefined;
     // Replicas do find the leader's PostgreSQL at a virtual IP. Each node's REST API has to be reached in any role.
     if (this.virtualIps.includes(announces.host) ? service === 'postgres' : this.isVirtual(announces)) return undefined;
     const there = this.at(announces.host).toSorted((a, b) => Number(b === machine) - Number(a === machine));
@@ -72,6 +74,11 @@ export class Network {
       host: owner?.node ?? (announces.host === LOOPBACK ? 'loopback' : this.standIns.nameOf('nobody', announces.host)),
       port: this.serviceAt(owner ?? machine, announces.port, service) ?? service,
     };
+  }
+
+  /** Whether a node announces its PostgreSQL at a proxy on another host, through which replicas reach the leader. */
+  announcesProxy({ postgres: { announces }, addresses }: Machine): boolean {
+    return !!announces && this.proxyHosts.includes(announces.host) && !addresses.includes(announces.host);
   }
 
   /** Whether all nodes announce this endpoint, although each has an address of its own. */

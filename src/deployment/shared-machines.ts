@@ -5,23 +5,27 @@ import { PREMISE } from '../cluster/components/patroni/source/reasons.js';
 import type { Programs } from './deployment.js';
 import type { Network } from './network.js';
 
+/** Returns the machine, container or pod that the source has at an address. */
+export function findSourceHost({ launches, dcsHosts = [] }: Source, address: string): SourceHost | undefined {
+  return [...launches.flatMap(({ host }) => host ?? []), ...dcsHosts].find(({ name, addresses }) =>
+    [name, ...addresses].some((one) => isSameHost(one, address)),
+  );
+}
+
 /** Returns the hosts of the twin that a scheduler pins to one machine, or undefined if there are none. */
 export function findSharedMachines(
-  { launches, dcsHosts = [] }: Source,
+  source: Source,
   { patroni, haproxy, pgbouncer }: Programs,
   network: Network,
   findings: Findings,
 ): string[][] | undefined {
-  const known = [...launches.flatMap(({ host }) => host ?? []), ...dcsHosts];
-  const findHost = (address: string): SourceHost | undefined =>
-    known.find(({ name, addresses }) => [name, ...addresses].some((one) => isSameHost(one, address)));
   const placed = [
     ...[...patroni.instances, ...haproxy.instances, ...pgbouncer.instances]
       .filter(({ isCopy }) => !isCopy)
       .map(({ host, launch }) => ({ host: host.value, machine: launch.host?.machine })),
     ...Object.entries(network.standIns.names)
       .filter(([host]) => /^dcs\d$/.test(host))
-      .map(([host, address]) => ({ host, machine: findHost(address)?.machine })),
+      .map(([host, address]) => ({ host, machine: findSourceHost(source, address)?.machine })),
   ];
   const byMachine = new Map<string, Set<string>>();
   for (const { host, machine } of placed)

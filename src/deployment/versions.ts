@@ -155,9 +155,9 @@ export function withNearestPackages<Stack extends StackPackages>(
   };
 }
 
-/** The twin of an HAProxy that has or may have the bug of frozen connections keeps it. */
+/** The twin of an HAProxy that is known to have the bug of frozen connections keeps it. */
 export function settingsForRelease({ haproxy }: Running = {}): { haproxyWorkaround?: false } {
-  const isSound = haproxy === undefined || presenceIn(FROZEN_CONNECTIONS, haproxy) === 'absent';
+  const isSound = haproxy === undefined || presenceIn(FROZEN_CONNECTIONS, haproxy) !== 'present';
   return isSound ? {} : { haproxyWorkaround: false };
 }
 

@@ -1,6 +1,6 @@
 import { FROZEN_CONNECTIONS, KNOWN_BUGS } from '../cluster/components/known-bugs/table.js';
 import { onEveryPort } from './every-port.js';
-import { notListening, wrongAddress } from './kinds/addresses.js';
+import { announcesProxy, notListening, wrongAddress } from './kinds/addresses.js';
 import { archiveOnMember } from './kinds/archive-on-member.js';
 import { asynchronous, notStrict, syncCount } from './kinds/asynchronous.js';
 import { delayedCandidate, failoverLag } from './kinds/candidates.js';
@@ -103,6 +103,7 @@ export const PROBLEMS: readonly Problem[] = [
   lateWatchdog,
   ...DCS_RULES.map((problem) => reading(DCS_PATH, problem)),
   ...CONSUL_RULES,
+  announcesProxy,
   noFailsafe,
   failsafeRefused,
   restLoginsDiffer,

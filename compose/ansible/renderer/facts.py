@@ -82,8 +82,14 @@ class Facts:
     def __init__(self, text, shared):
         """`text` is all of the repository, which shows the interfaces that it expects. Every host has `shared`."""
         self.shared, self.free = shared, STAND_INS.hosts()
+        self.reads_addresses = bool(re.search(r'default_ipv4|all_ipv4_addresses|[.\'"]ipv4\b', text))
         self.interfaces = sorted({'eth0', *INTERFACE.findall(text)})
         unknowns.state.stand_ins = set()
+
+    def list_other_addresses(self, facts):
+        """Returns a stand-in for a host's own address, if its facts only repeat the address of the inventory."""
+        is_open = self.reads_addresses and not any(parse_address(one) in STAND_INS for one in facts['ansible_all_ipv4_addresses'])
+        return [str(next(self.free))] if is_open and 'default_ipv4' not in self.shared else []
 
     def make(self, name, target):
         """Returns the facts of a host that Ansible reaches at `target`."""

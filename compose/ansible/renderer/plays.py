@@ -177,7 +177,7 @@ class Walk:
             if find_unknown(target):
                 self.variables.set_host_variable(name, 'ansible_host', facts['ansible_default_ipv4']['address'])
             names = [*facts['ansible_all_ipv4_addresses'], facts['ansible_hostname'], name if is_forwarded else target]
-            self.hosts[name] = HostFiles(name, names)
+            self.hosts[name] = HostFiles(name, [*names, *self.facts.list_other_addresses(facts)])
         loading.state.host_variables.clear()
 
     def walk_play(self, play):

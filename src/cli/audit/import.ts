@@ -14,6 +14,7 @@ import { addAnswers } from '../../deployment/input/answers.js';
 import { printFileList } from './file-list.js';
 import { provideReleases } from '../../deployment/input/provide-releases.js';
 import { importCluster } from '../../deployment/input/read-config.js';
+import { tabulateImport } from '../../deployment/table/tabulate.js';
 import { summarizeConfig } from '../run/config-summary.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 
@@ -35,12 +36,12 @@ export async function importCommand(url: string | undefined, given: ImportComman
     throw new UsageError(`expected the files of a cluster, got the stack file ${sources.stack}`, {
       hint: 'It needs no import: give it to `run` as --config FILE, or to `audit` as --stack FILE.',
     });
-  const { via, running, watchdog, nodes, entry } = options;
+  const { via, running, watchdog, nodes, entry, stated } = options;
   const { imported, stack } = await importCluster(
-    { ...sources, rest, hosts, via, running, watchdog, nodes, entry },
+    { ...sources, rest, hosts, via, running, watchdog, nodes, entry, stated },
     { chosen: {}, provide: (packages) => provideReleases(packages, notify) },
   );
-  const summary = summarizeConfig({ stack }, await resolveStack(stack), 'the stack file');
+  const summary = summarizeConfig({ stack }, tabulateImport(imported), await resolveStack(stack));
   const text = renderStack(imported, commandOf(rest, options));
   for (const note of await checkProxies(imported, stack, notify)) notify(note);
   if (options.output === undefined) {

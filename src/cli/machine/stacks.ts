@@ -74,14 +74,13 @@ export interface UpCommandOptions extends KeptOptions {
  * its own number where that is free.
  */
 export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
-  const { stack: named, userOptions, expect } = await chooseStack(options);
+  const { stack: named, userOptions, expect, filesSay } = await chooseStack(options);
   const [typed, chosen] = [formatStackOptions(maskOptions(options)), await pinOptions(options)];
   // The user, or a run that attaches, may run any command on it.
   const { topology, settings } = await resolveStack(isolateByDefault(named));
   (await dumpNeedsOf(named)).warnings.forEach(notify);
   if (named.background) notify('left out: the background load, which lasts only as long as a run');
-  if (named.changes)
-    notify(summarizeConfig({ stack: named, userOptions }, { topology, settings }, 'the output of `import`'));
+  if (named.changes) notify(summarizeConfig({ stack: named, userOptions }, filesSay?.cluster, { topology, settings }));
   const [problem] = versionProblems({ settings, topology });
   if (problem) throw new UsageError(problem.message, { code: 'SETTINGS_REFUSED' });
   const signal = interruptible(notify);

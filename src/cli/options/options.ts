@@ -53,8 +53,8 @@ export const PROFILE_OPTION = new Option('--profile <name>', 'a set of timers: f
 export function addSelection(command: Command): Command {
   return command
     .argument('[name|file.yaml...]', 'a scenario from `list`, or a file')
-    .option('--all', 'run the whole catalogue', false)
-    .option('--tag <tag>', 'run all scenarios with this tag')
+    .option('--all', 'the whole catalogue', false)
+    .option('--tag <tag>', 'all scenarios with this tag')
     .option(
       '--only <patterns>',
       'scenarios of the catalogue whose names match: etcd-*,steady; !steady leaves one out',

@@ -56,9 +56,12 @@ export async function logWhatFilesSay(
   jobs: readonly (Pick<Job, 'scenario' | 'topology' | 'settings'> & { file?: string })[],
   { chosenRoutes, isBrief }: { chosenRoutes?: string | undefined; isBrief?: boolean } = {},
 ): Promise<void> {
-  const own = jobs.filter(({ scenario }) => scenario.stack.changes?.some(({ routine }) => !routine));
+  const own = jobs.filter(({ scenario: { stack, filesSay } }) =>
+    stack.project ? stack.changes?.some(({ routine }) => !routine) : stack.changes?.length && filesSay?.cluster,
+  );
   const byFile = new Map(own.toReversed().map((job) => [job.scenario.stack.file, job]));
-  for (const job of [...byFile.values()].toReversed()) log(summarizeConfig(job.scenario, job, 'the report'));
+  for (const job of [...byFile.values()].toReversed())
+    log(summarizeConfig(job.scenario, job.scenario.filesSay?.cluster, job));
   const screen = { width: terminalWidth(process.stderr), color: useColor(process.stderr) };
   const texts = await Promise.all(jobs.map((job) => describeForegone(job, screen, chosenRoutes, isBrief)));
   const decided = [...new Set(texts)].filter((text) => text !== undefined);

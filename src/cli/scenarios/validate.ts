@@ -13,6 +13,10 @@ import { fitMessage } from '../messages.js';
 import { findOrigin, findPatroniRelease, findPostgresqlMajor, isRelease } from '../../core/packages.js';
 import type { StackOptions } from '../../commands/request/parts.js';
 import { resolveChoices } from '../../commands/request/choices.js';
+import { parseRequest } from '../../commands/request/request.js';
+import { selectScenarios } from '../../scenario/file/select.js';
+import { formatJson } from '../json-output.js';
+import type { RunFlags } from '../run/attach-option.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import { describeForegone } from '../run/foregone.js';
 import { printMessage, terminalWidth, useColor } from '../run/screen.js';
@@ -20,7 +24,32 @@ import { hasDefaultsOfPatroni, summarizeConfig } from '../run/config-summary.js'
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 
-const DETAILS = 'the output of `import`';
+export type ValidateFlags = Omit<RunFlags, 'setup'> & { printCluster?: boolean };
+
+/** Checks what `run` would do with the same words. The options about its workers and its output change nothing here. */
+export async function validateAsRun(names: readonly string[], flags: ValidateFlags): Promise<CommandResult> {
+  const { attach, printCluster, ...options } = flags;
+  const { stack, target } = parseRequest(options);
+  if (target ?? attach)
+    throw new UsageError('expected validate without a running cluster: it reads only files', {
+      hint: 'To see what a run would do to your own cluster, add --dry-run to `run`.',
+    });
+  if (printCluster) return printClusterBlock(stack);
+  const { tag, all = false, only, shard } = options;
+  const isSelected = names.length > 0 || all || (tag ?? only ?? shard) !== undefined;
+  const files = isSelected ? await selectScenarios({ names, tag, all, only, shard }) : [];
+  const result = await validateCommand({ ...stack, files });
+  if (!options.json) return result;
+  return { ...result, stdout: formatJson({ isValid: result.exitCode === ExitCode.pass, text: result.stdout }) };
+}
+
+async function printClusterBlock(options: StackOptions): Promise<CommandResult> {
+  const choices = await resolveChoices(options, { log: printMessage });
+  const table = choices.userOptions?.config && (await loadAlone(choices)).filesSay?.cluster;
+  if (!table) throw new UsageError('expected --print-cluster with --config and the files of a cluster');
+  const { formatBlock } = await import('../../deployment/table/block.js');
+  return { exitCode: ExitCode.pass, stdout: `${formatBlock(table)}\n` };
+}
 
 interface ValidateOptions extends StackOptions {
   /** Paths or names of scenarios, or paths of stack files. */
@@ -79,7 +108,7 @@ async function validateFile(name: string, path: string, choices: Choices, summar
     has(...Object.keys(scenarioSchema.shape.stack.unwrap().in.shape)) && !has('name', 'title', 'expect', 'steps');
   const scenario = isStack ? undefined : await loadToRun(path, { ...choices, checksVersions: true });
   const { stack, title } = scenario ?? {
-    stack: await loadAlone({ ...choices, stack: path, userStack: await parseStack(source.text, path) }),
+    stack: (await loadAlone({ ...choices, stack: path, userStack: await parseStack(source.text, path) })).stack,
     title: 'a stack file',
   };
   const nodes = (await topologyOf(stack)).services.filter(({ role }) => role === 'patroni').map((node) => node.name);
@@ -92,7 +121,8 @@ async function validateFile(name: string, path: string, choices: Choices, summar
     .map(({ line, column, message }) => `${path}:${line}:${column}: warning: ${message}`);
   if (scenario && hasDefaultsOfPatroni(stack))
     warnings.push(`${name}: warning: your files have no bootstrap.dcs, so Patroni's defaults are used`);
-  if (scenario && choices.userStack) summaries.add(summarizeConfig(scenario, await resolveStack(stack), DETAILS));
+  if (scenario && choices.userStack)
+    summaries.add(summarizeConfig(scenario, scenario.filesSay?.cluster, await resolveStack(stack)));
   // The catalogue's own releases are known to exist.
   const asksForReleases = path === name || choices.versions !== undefined;
   const foregone = scenario && (await describeDecided(scenario, path, choices));
@@ -100,8 +130,8 @@ async function validateFile(name: string, path: string, choices: Choices, summar
 }
 
 async function validateConfig(choices: Choices): Promise<string[]> {
-  const [name = '', stack] = [choices.stack, await loadAlone(choices)];
-  const summary = summarizeConfig({ ...choices, stack }, await resolveStack(stack), DETAILS);
+  const [name = '', { stack, filesSay }] = [choices.stack, await loadAlone(choices)];
+  const summary = summarizeConfig({ ...choices, stack }, filesSay?.cluster, await resolveStack(stack));
   const lines = [summary, ...(await checkCluster(name, stack, true)), `${name}: ok, a test cluster can be made of it`];
   if ((choices.userOptions?.rtoMs ?? choices.userOptions?.rpoMs) === undefined) return lines;
   // A limit is about some failure. Without a scenario, that is the one which every guide begins with.
@@ -114,11 +144,11 @@ async function describeDecided(scenario: Scenario, file: string, { routes }: Cho
   return describeForegone({ scenario, file }, screen, routes);
 }
 
-/** The user's stack with the other choices, under a scenario that asks nothing of it. */
-async function loadAlone(choices: Choices): Promise<Scenario['stack']> {
+/** A scenario that asks nothing of the user's stack, with the other choices. */
+async function loadAlone(choices: Choices): Promise<Scenario> {
   const input = { name: 'validate', expect: { leader: 'any', writeOutage: 'any' } } as const;
   try {
-    return (await loadToRun(input, { ...choices, checksVersions: true })).stack;
+    return await loadToRun(input, { ...choices, checksVersions: true });
   } catch (error) {
     if (error instanceof UsageError)
       error.message = error.message.replaceAll(/^scenario validate:\d+:\d+/gm, () => choices.stack ?? '');

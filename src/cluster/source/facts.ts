@@ -1,4 +1,7 @@
+import type { Change } from '../topology/changes.js';
+import { isMover } from '../topology/programs/program.js';
 import type { Launch, Source } from './source.js';
+import { listStatedHosts, type StatedCluster } from './stated-cluster.js';
 
 /** What the user states, since no file tells it. */
 export interface Facts {
@@ -7,28 +10,68 @@ export interface Facts {
   nodes?: number | undefined;
   /** What the applications connect to, where neither program leads to the other. */
   entry?: Source['entry'];
+  /** It overrules `nodes` and `entry`. */
+  stated?: StatedCluster | undefined;
 }
 
 export const WATCHDOG_OPTION = '--watchdog present|absent';
 export const NODES_OPTION = '--nodes N';
 export const ENTRY_OPTION = '--entry haproxy|pgbouncer';
+/** Stands in place of an option where the block `cluster` of the answers settles a doubt. */
+export const CLUSTER_OPTION = 'cluster:';
 /** Stands in place of an option where neither an answer nor the reading of a cluster settles a doubt. */
 export const DRILL_OPTION = 'patroni-chaos drill';
 
 /** Returns the source with these facts, and without the doubts that they answer. */
-export function applyFacts(source: Source, { watchdog, nodes, entry }: Facts): Source {
+export function applyFacts(source: Source, { watchdog, nodes, entry, stated }: Facts): Source {
   const stateDevice = (launch: Launch): Launch => {
     if (watchdog === undefined || launch.program !== 'patroni') return launch;
     // A source may know why there is none, which decides the fix.
     const lack = launch.watchdogDevice === 'usable' ? 'missing' : (launch.watchdogDevice ?? 'missing');
     return { ...launch, watchdogDevice: watchdog === 'present' ? 'usable' : lack };
   };
-  return {
+  const answered = {
     ...source,
     launches: source.launches.map(stateDevice),
     entry: entry ?? source.entry,
     nodeCount: nodes ?? source.nodeCount,
     differences: source.differences.filter(({ option }) => nodes === undefined || option !== NODES_OPTION),
+  };
+  return stated ? applyStated(answered, stated) : answered;
+}
+
+/** The source loses the proxies that the answers leave out. Loading puts the other programs on their hosts. */
+function applyStated(source: Source, stated: StatedCluster): Source {
+  const { hosts, writes, reads = writes } = stated;
+  const hops = writes && [...writes, ...(reads ?? [])].map(({ program }) => program);
+  const isUsed = ({ program }: Launch): boolean => {
+    if (program === 'patroni' || program === 'etcd') return true;
+    if (hosts?.every(({ programs }) => !programs.includes(program))) return false;
+    // A PgBouncer beside a node may be on no route, and keepalived may move a further address beside vip-manager's.
+    return (
+      !hops || program === 'pgbouncer' || hops.some((one) => one === program || (isMover(one) && isMover(program)))
+    );
+  };
+  const left = source.launches.filter((launch) => !isUsed(launch));
+  const unused = left.map(({ program, files }): Change => {
+    const why = 'left out: your answers have it on no host, or on no route';
+    return { at: files[0] ? `${files[0].path}:1` : 'not known', was: program, why, kind: 'unused' };
+  });
+  const [writePort, readPort] = [writes, stated.reads].map(
+    (route) => route?.find(({ program }) => program === 'haproxy')?.port,
+  );
+  const launches = source.launches.filter(isUsed);
+  const hasPort = writePort !== undefined && launches.some(({ program }) => program === 'haproxy');
+  const entry = writes?.map(({ program }) => program).find((one) => one === 'haproxy' || one === 'pgbouncer');
+  const differences = source.differences.filter(({ option }) => !hosts || option !== NODES_OPTION);
+  return {
+    ...source,
+    stated: { ...source.stated, ...stated },
+    launches,
+    entry: entry ?? source.entry,
+    via: hasPort ? [writePort, readPort ?? []].flat().map(String) : source.via,
+    nodeCount: hosts ? listStatedHosts(hosts, (program) => program === 'patroni').length : source.nodeCount,
+    differences: [...differences, ...unused],
   };
 }
 

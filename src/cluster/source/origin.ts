@@ -22,10 +22,11 @@ export interface Assumption extends NextStep {
   option: string;
 }
 
-/** Where a value comes from. `stated`: an option, an image's tag or a running program has told it. */
+/** Where a value comes from. `stated`: an option, an image's tag or a running program has told it. `answer`: the user's answers. */
 export type Origin =
   | ({ kind: 'line' } & SourceLine)
   | { kind: 'stated' }
+  | { kind: 'answer' }
   | { kind: 'default' }
   | ({ kind: 'assumption' } & Assumption);
 

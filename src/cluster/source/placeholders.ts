@@ -1,4 +1,4 @@
-import { UsageError } from '../../core/errors.js';
+import { UsageError, type Advice } from '../../core/errors.js';
 
 /** The variables of `--env-file`. */
 export type Variables = Readonly<Record<string, string>>;
@@ -43,13 +43,13 @@ export function hasStatements(text: string): boolean {
 }
 
 /** @throws UsageError with `code` at a loop or a condition of a template: which lines it gives is not known. */
-export function refuseStatements(text: string, path: string, code: string, hint?: string): void {
+export function refuseStatements(text: string, path: string, code: string, advice?: Advice): void {
   for (const [index, line] of text.split('\n').entries()) {
     const indent = STATEMENT.exec(line)?.[0];
     if (indent !== undefined)
       throw new UsageError(
         `${path}:${index + 1}:${indent.length + 1}: expected a setting, got a statement of a template: import the rendered file`,
-        { code, ...(hint !== undefined && { hint }) },
+        { code, ...advice },
       );
   }
 }

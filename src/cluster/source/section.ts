@@ -4,7 +4,7 @@ import { SLOT_KEYS } from '../components/patroni/ignored.js';
 import { scalarText, sectionOf, type Mapping } from '../components/patroni/values.js';
 import { HARMLESS_KINDS, type Change } from '../topology/changes.js';
 import { isMapping } from '../topology/pass-through-settings.js';
-import { PATRONI_FILE, renderingHint } from './foreign-files.js';
+import { PATRONI_FILE, adviseOnTemplate } from './foreign-files.js';
 import { placeholderIn } from './placeholders.js';
 import { locateLine, type SourceFile } from './source.js';
 
@@ -29,6 +29,8 @@ export class Findings {
   /** Where each value that was carried over stands, by its path in its source. */
   readonly origins: { setting: string; at: string }[] = [];
   readonly problems = new Set<string>();
+  /** Those that a problem is about. */
+  readonly placeholders: string[] = [];
   /** What to do about the first problem that has advice. */
   hint: string | undefined;
   /** The settings of Patroni whose rendered values are not known: `ttl`, `tags.nosync`. */
@@ -58,11 +60,10 @@ export class Findings {
   refuseProblems(): void {
     if (this.problems.size === 0) return;
     const message = [...this.problems].join('\n');
-    const isTemplate = message.includes('the placeholder {{');
-    throw new UsageError(message, {
-      code: 'IMPORT_PATRONI',
-      hint: isTemplate ? renderingHint(message, PATRONI_FILE) : this.hint,
-    });
+    const isTemplate = this.placeholders.some((one) => one.startsWith('{{'));
+    const { hint = this.hint, advises = [] } = isTemplate ? adviseOnTemplate(message, PATRONI_FILE) : {};
+    const ofValues = this.placeholders.length > 0 ? ['--env-file'] : [];
+    throw new UsageError(message, { code: 'IMPORT_PATRONI', hint, advises: [...ofValues, ...advises] });
   }
 }
 
@@ -100,11 +101,13 @@ export class Section {
     if (placeholder === undefined) return true;
     if (this.place(key).isRendered)
       this.note(key, { why: 'assumed: the default, since its value is not known', kind: 'assumed', name: key });
-    else
+    else {
+      this.findings.placeholders.push(placeholder);
       this.refuse(
         key,
         `expected a value for ${key}, got the placeholder ${placeholder}: fill in the variable, here or with --env-file`,
       );
+    }
     return false;
   }
 

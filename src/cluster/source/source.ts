@@ -8,6 +8,7 @@ import type { Container } from './container.js';
 import type { EnvEntry } from './env-file.js';
 import type { HostFacts } from './host-facts.js';
 import type { SourceLine } from './origin.js';
+import type { StatedCluster } from './stated-cluster.js';
 
 /** What options, folders, Compose, Ansible, hosts and pods hand over. It holds secrets, so no output may contain it. */
 
@@ -105,6 +106,7 @@ export interface Source {
   nodeCount?: number | undefined;
   /** The program that the applications connect to, as the user has stated it. */
   entry?: 'haproxy' | 'pgbouncer' | undefined;
+  stated?: StatedCluster | undefined;
   /** The voting members of Consul or ZooKeeper, which have no launches. */
   dcsHosts?: readonly SourceHost[] | undefined;
   /** The agents of Consul whose whole configuration was read. */

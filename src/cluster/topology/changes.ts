@@ -31,6 +31,19 @@ const CONFIGURATIONS = [
   'vip-manager',
 ] as const;
 
+/** What the table of the cluster marks as a guess. The name of a program stands for its hosts. */
+export const HOST_GUESSES = [
+  'nodes',
+  'dcs-members',
+  'dcs-hosts',
+  'etcd',
+  'haproxy',
+  'pgbouncer',
+  'keepalived',
+  'vip-manager',
+] as const;
+const GUESSES = [...HOST_GUESSES, 'addresses', 'entry', 'route'] as const;
+
 /** What `patroni-chaos import` changed or left out: reports list it, so that a reader knows how the stack differs. */
 export const changesSchema = z
   .array(
@@ -46,6 +59,8 @@ export const changesSchema = z
         .array(z.enum(CONFIGURATIONS))
         .optional()
         .describe('Of an unread part: the only configurations that it can change; by default all that it affects.'),
+      guess: z.enum(GUESSES).optional().describe('It is a guess about this part of the table of the cluster.'),
+      onlyAdds: z.boolean().optional().describe('Of an unread part: it overrules no setting that the files have.'),
       changesSettings: z.boolean().optional().describe('It visibly changes a setting, so --accept is not advised.'),
       runsAs: z.number().optional().describe('Of a timer that Patroni replaces: the seconds that it uses instead.'),
       otherRoute: z
@@ -61,6 +76,8 @@ export const changesSchema = z
   .describe("What differs from the user's own configuration. Reports list it.");
 
 export type Change = z.infer<typeof changesSchema>[number];
+
+export type GuessSubject = (typeof GUESSES)[number];
 
 export type ClusterPart = (typeof CLUSTER_PARTS)[number];
 

@@ -1,4 +1,6 @@
 import { freezingPortsOf, UNFREEZING_FILTER } from '../../cluster/components/haproxy/freezing.js';
+import { presenceIn } from '../../cluster/components/known-bugs/bug.js';
+import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
 import type { Input } from './input.js';
 
 /** The one repair that a twin makes to the user's haproxy.cfg. Naming the release ends it (`settingsForRelease`). */
@@ -6,7 +8,8 @@ import type { Input } from './input.js';
 /** Returns a port on which the twin's filter hides a bug that the user's HAProxy may have. */
 export function findFilteredPort({ stack, running, imported }: Input): 'write' | 'read' | undefined {
   // A stack file keeps a named release only as that of its twin.
-  const isNamed = running?.haproxy !== undefined || (!imported && stack.versions?.['haproxy'] !== undefined);
+  const isKnown = running?.haproxy !== undefined && presenceIn(FROZEN_CONNECTIONS, running.haproxy) !== 'unestablished';
+  const isNamed = isKnown || (!imported && stack.versions?.['haproxy'] !== undefined);
   if (isNamed || stack.project || stack.settings.haproxyWorkaround === false) return undefined;
   return freezingPortsOf(stack.haproxy, undefined)[0];
 }

@@ -9,6 +9,7 @@ import { refusal, type YamlSource } from '../../core/yaml/source.js';
 import { namesPlace } from '../../targets/place.js';
 import { parseEntry, parseExtraVars, parseNodes, parseRunning, parseWatchdog } from './parse-facts.js';
 import { readUserText } from '../../core/user-text.js';
+import { isBlock, parseBlock } from '../table/block.js';
 import { readYaml } from '../../core/yaml/read.js';
 
 /** The facts in the file of answers. Each is an option, written as `--nodes: 3` or `--running etcd: 3.5.16`. */
@@ -88,9 +89,9 @@ export function isAnswerable(flag: string): boolean {
   return flag in FACTS;
 }
 
-/** Whether a key in the file of answers states a fact. No warning or part has such a name. */
-export function isFactKey(key: string): boolean {
-  return key.startsWith('--');
+/** Whether an entry in the file of answers states a fact. No warning or part has such a name. */
+export function isFact([key, value]: [string, unknown]): boolean {
+  return key.startsWith('--') || isBlock(key, value);
 }
 
 /** @throws UsageError unless the file is a map. A file that has only comments left says nothing. */
@@ -113,7 +114,8 @@ async function readFacts(file: string): Promise<Facts> {
   };
   const facts: Facts = {};
   const problems = entries.flatMap(([key, value]) => {
-    if (!isFactKey(key)) return [];
+    if (isBlock(key, value)) facts.stated = parseBlock(value, source);
+    if (!key.startsWith('--')) return [];
     const [flag = '', name] = key.split(/\s+(.*)/s);
     const add = FACTS[flag];
     const flags = Object.keys(FACTS);

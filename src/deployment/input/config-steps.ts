@@ -1,5 +1,4 @@
 import { UsageError } from '../../core/errors.js';
-import { shellQuoted } from '../../core/shell.js';
 import { ANSWERS_FILE, isAnswerable } from './answers.js';
 
 /** The answers that are no file. */
@@ -7,29 +6,21 @@ const ANSWERS: Readonly<Record<string, string>> = {
   '--cluster': '--cluster: NAME',
   '--nodes': '--nodes: N',
   '--running': '--running PROGRAM: VERSION',
-  '--extra-vars': '--extra-vars NAME: VALUE',
-  '--entry': '--entry: haproxy|pgbouncer',
-  '--watchdog': '--watchdog: present|absent',
+  '--via': 'cluster: { writes: "haproxy:PORT -> leader" }',
 };
 
 /** The readers advise the options of `audit` and `import`. Adds the step that does the same beside `--config`. */
-export function addSteps(error: unknown, given: { paths: readonly string[]; answersFile?: string }): unknown {
+export function addSteps(error: unknown, given: { answersFile?: string }): unknown {
   if (!(error instanceof UsageError)) return error;
-  const advice = `${error.message}\n${error.hint ?? ''}`.replaceAll(/^ *patroni-chaos .*/gm, '');
-  const flags = [...new Set(advice.match(/(?<= )--[a-z][a-z-]*/g))];
-  const ofImport: Record<string, string> = {
-    '--ssh': '--ssh HOSTS',
-    '--kube': '--kube NAMESPACE/CLUSTER',
-    '--via': `${given.paths.map(shellQuoted).join(' ')} --via PORT`,
-  };
-  const lines = flags.filter(isAnswerable).map((flag) => `  ${ANSWERS[flag] ?? `${flag}: FILE`}`);
-  const commands = flags.flatMap((flag) => ofImport[flag] ?? []);
+  const ofImport: Record<string, string> = { '--ssh': '--ssh HOSTS', '--kube': '--kube NAMESPACE/CLUSTER' };
+  const lines = error.advises.flatMap((flag) => ANSWERS[flag] ?? (isAnswerable(flag) ? `${flag}: FILE` : []));
+  const commands = error.advises.flatMap((flag) => ofImport[flag] ?? []);
   const steps = [
     ...(error.code === 'TWO_CLUSTERS' ? ['Each path needs a --config of its own.'] : []),
     ...(lines.length > 0
       ? [`Beside --config, write the option as a line of ${given.answersFile ?? ANSWERS_FILE}:`]
       : []),
-    ...lines,
+    ...lines.map((line) => `  ${line}`),
     ...(commands.length > 0 ? ['This writes a stack file, which --config stack.yaml then reads:'] : []),
     ...commands.map((words) => `  patroni-chaos import ${words} -o stack.yaml`),
   ];

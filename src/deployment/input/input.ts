@@ -42,6 +42,8 @@ export type InputOptions = SourceOptions &
 /** The cluster under audit, with the texts in which its settings stand. */
 export interface Input {
   stack: Stack;
+  /** The stack as the files have it, where `stack` has the choices of a command too. */
+  ownStack?: Stack | undefined;
   /** It holds the user's secrets: nothing of its source or deployment may be written. */
   imported?: ImportedStack;
   /** The user's versions, as far as they are known. */

@@ -7,7 +7,7 @@ import { Findings } from '../../cluster/source/section.js';
 import type { Source } from '../../cluster/source/source.js';
 import { overruledVersions, unusedOfEnv } from '../unused-inputs.js';
 import { withEtcdOfTwin } from '../versions.js';
-import { markRoutine, type Change } from '../../cluster/topology/changes.js';
+import { HOST_GUESSES, markRoutine, type Change } from '../../cluster/topology/changes.js';
 import type { Layout } from '../../cluster/topology/layout.js';
 import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
@@ -33,7 +33,7 @@ export function deriveTwin(source: Source, deployment: LoadedDeployment, finding
     ...unusedOfEnv(given.envFiles, parsed.patroni.envOfNodes, texts),
     ...overruledVersions(given.releases, nodes.releases),
     ...source.differences,
-    ...findings.changes,
+    ...findings.changes.filter((change) => !isAnswered(change, source)),
   ];
   const keys = Object.assign(
     {},
@@ -50,6 +50,12 @@ export function deriveTwin(source: Source, deployment: LoadedDeployment, finding
     programs: parts.flatMap(({ programs = [] }) => programs),
     changes: sortDifferences(hosts ? withHostFacts(found, hosts) : found),
   };
+}
+
+function isAnswered({ guess }: Change, { stated }: Source): boolean {
+  return guess === 'route' || guess === 'entry'
+    ? !!stated?.writes
+    : !!stated?.hosts && HOST_GUESSES.some((one) => one === guess);
 }
 
 /** For each proxy whose units or Compose services say so: whether all of its instances are restarted, and when. */

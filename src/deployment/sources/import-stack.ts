@@ -6,6 +6,7 @@ import { Findings } from '../../cluster/source/section.js';
 import type { Source, Substitutes } from '../../cluster/source/source.js';
 import type { Legend } from '../../cluster/topology/layout.js';
 import { UsageError } from '../../core/errors.js';
+import { checkStated } from '../table/check-stated.js';
 import { deriveTwin, type StackInput } from './derive-twin.js';
 import { readSource, type Sources } from './read-source.js';
 
@@ -59,7 +60,7 @@ export async function importSource(source: Source): Promise<ImportedStack> {
   const stack = deriveTwin(source, deployment, findings);
   const { nodes } = deployment;
   const { names, places } = nodes.network.standIns;
-  return {
+  const imported = {
     source,
     deployment,
     stack,
@@ -68,4 +69,6 @@ export async function importSource(source: Source): Promise<ImportedStack> {
     origins: findings.origins,
     legend: { names, places },
   };
+  checkStated(imported);
+  return imported;
 }

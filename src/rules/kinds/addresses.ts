@@ -114,6 +114,27 @@ export function wrongAddress(service: Service): Problem {
   });
 }
 
+/** Replicas reach the leader through the proxy, so the cluster works while that does. */
+export const announcesProxy = fileRule('announces-proxy', (files) => {
+  const nodes = files.nodes.filter(({ name }) => `${name}.proxy` in files.names);
+  if (!nodes[0]) return undefined;
+  const where = formatList(nodes.map((node) => withPlace(files, node.label, inLayout(node, 'postgres.announces'))));
+  const proxies = formatList(nodes.map(({ name }) => nameOf(files, `${name}.proxy`)));
+  return {
+    title: "A node announces a proxy's address as its own",
+    severity: 'outage',
+    text: `postgresql.connect_address of ${where} is that of ${proxies}: replicas follow such a leader only while the proxy runs and has found it`,
+    cause: inLayout(nodes[0], 'postgres.announces'),
+    fix: {
+      edits: nodes.map(({ label }) =>
+        byHand(`set \`postgresql.connect_address\` of ${label} to its own address and port, and reload Patroni`),
+      ),
+      preconditions: [requirement("The other nodes can reach that address, and the node's pg_hba admits them.")],
+      cost: 'The replicas connect to the new address from then on.',
+    },
+  };
+});
+
 export function listenOnAll(files: Files, nodes: readonly FileNode[], service: Service): Fix {
   const { section, guard, cost } = SERVICES[service];
   const edits = nodes.map((node): Edit => {

@@ -3,6 +3,7 @@ import { Duration } from '../../core/duration.js';
 import { timeout } from '../../core/timeouts.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 import type { Input } from '../../deployment/input/input.js';
+import { tabulateCluster } from '../../deployment/table/tabulate.js';
 import { findPart } from '../../scenario/faults/selectors.js';
 import type { WantedPlacement } from '../../scenario/file/placement.js';
 import type { Scenario } from '../../scenario/file/schema.js';
@@ -10,7 +11,7 @@ import { listFaults } from '../../scenario/file/steps.js';
 import { hasSharedHosts } from '../../scenario/file/worst-case.js';
 import { readAcceptances } from '../weigh/acceptances.js';
 import { listUntestedParts } from '../weigh/untested.js';
-import { applySet } from './apply-set.js';
+import { applySet } from '../weigh/apply-set.js';
 import { describeTimers } from './describe-fix.js';
 import { listFileDoubts } from './list-doubts.js';
 import { listProxyRemarks } from './list-proxy-remarks.js';
@@ -31,7 +32,9 @@ import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
 export async function applyRules(scenario: Scenario, read: Partial<Input> = {}): Promise<void> {
   const formed = await askRules(scenario, read);
   const question = { ...formed, reachableRtoMs: await findReachableRtoMs(formed) };
+  const cluster = scenario.stack.project ? undefined : await tabulateCluster(question.input);
   scenario.filesSay = {
+    ...(cluster && { cluster }),
     warnings: listFileWarnings(question),
     doubts: listFileDoubts(question),
     settingLines: listSettingLines(question),
@@ -45,7 +48,7 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
 
 /** Applies the rules to the scenario's cluster, with the user's answers. @throws as applyRules */
 export async function askRules(scenario: Scenario, read: Partial<Input>): Promise<Question> {
-  const ofFiles: Input = { ...read, stack: scenario.stack };
+  const ofFiles: Input = { ...read, stack: scenario.stack, ownStack: read.stack };
   const input = scenario.userOptions?.set ? applySet(ofFiles) : ofFiles;
   const answersFile = read.answersFile ?? ANSWERS_FILE;
   const acceptFile = !input.stack.project && existsSync(answersFile) ? [answersFile] : [];

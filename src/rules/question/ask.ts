@@ -1,6 +1,5 @@
-import { DRILL_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
+import { DRILL_OPTION } from '../../cluster/source/facts.js';
 import { shellQuoted } from '../../core/shell.js';
-import { CLIENT_PORT } from '../../deployment/programs/pgbouncer/on-route.js';
 import { POSTGRES_CONF } from '../../deployment/sources/folder/postgres-conf.js';
 import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
 import { findHiddenVariables, findOverruling, isLeftOut } from '../weigh/untested.js';
@@ -51,17 +50,6 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
     text: `Do your applications run on HAProxy's own host? It listens only there: ${subject.named}.`,
     ifSo: accept(subject.name, "the applications run on HAProxy's host", question),
     ifNot: { text: 'Bind that port to an address that they can reach, and reload HAProxy.' },
-  }),
-  'node-count': (subject, question) => ({
-    text: 'Does your cluster have three Patroni nodes? Your files do not tell, and the result depends on it.',
-    ifSo: state('--nodes 3', question) ?? accept(subject.name, 'there are three nodes', question),
-    ifNot: state(NODES_OPTION, question) ?? { text: 'Give --config a folder with the file of each node.' },
-  }),
-  [CLIENT_PORT]: (subject, question) => ({
-    text: `Is it true that ${subject.detail}?`,
-    at: listPartLines([subject]),
-    ifSo: state('--entry haproxy', question),
-    ifNot: state('--entry pgbouncer', question),
   }),
   [POSTGRES_CONF]: (subject, question) => ({
     text: `Does a node run with ${subject.named}? The test cluster does not. \`SHOW\` tells what is in force.`,

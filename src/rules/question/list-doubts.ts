@@ -1,4 +1,4 @@
-import { DRILL_OPTION } from '../../cluster/source/facts.js';
+import { CLUSTER_OPTION, DRILL_OPTION } from '../../cluster/source/facts.js';
 import type { ClusterPart } from '../../cluster/topology/changes.js';
 import { formatList } from '../../deployment/describe.js';
 import { isAnswerable } from '../../deployment/input/answers.js';
@@ -14,14 +14,22 @@ import { leavesOpen } from '../weigh/untested.js';
 import { askAboutAssumption, askAboutLockOut, askAboutParts, askForDynamicConfig } from './ask.js';
 import { listBlamedLines } from './blamed-lines.js';
 import { describeFix } from './describe-fix.js';
+import { askAboutGuesses } from './list-guesses.js';
 import { isBesideProxy, locksOut } from './list-untested.js';
 import { findRuledOut } from './list-warnings.js';
 import type { Question } from './question.js';
 
 /** Returns what the twin leaves out or assumes, as far as it can change the answer to the question. */
 export function listFileDoubts(question: Question): FileDoubt[] {
+  const { untested = [] } = question.standard;
+  const isAsked = ({ isGuess }: Untested): boolean => !!isGuess && !!question.input.imported;
+  const guesses = untested.filter((one) => isAsked(one) && one.option !== CLUSTER_OPTION);
   return [
-    ...listOfParts(question),
+    ...askAboutGuesses(listOfParts(guesses, question), question),
+    ...listOfParts(
+      untested.filter((one) => !isAsked(one)),
+      question,
+    ),
     ...listOfWarnings(question),
     ...listOfLockOuts(question),
     ...listOfTimers(question),
@@ -41,9 +49,9 @@ function isUsed({ part }: Untested, { failure, scenario }: Question): boolean {
   return USED_IN[part]?.some((situation) => failure.situations.includes(situation)) ?? true;
 }
 
-function listOfParts(question: Question): FileDoubt[] {
+function listOfParts(all: readonly Untested[], question: Question): FileDoubt[] {
   const { standard, asked, input } = question;
-  return (standard.untested ?? []).flatMap((untested): FileDoubt[] => {
+  return all.flatMap((untested): FileDoubt[] => {
     const parts = untested.parts?.filter((part) => !isBesideProxy(part, input));
     if (parts?.length === 0) return [];
     const affects = isUsed(untested, question) ? asked.filter((name) => leavesOpen(untested, name)) : [];
@@ -59,9 +67,15 @@ function listOfParts(question: Question): FileDoubt[] {
 }
 
 /** Returns the harms that may come from the twin's stand-in. `outage-of-route`: only if the cluster had a leader in time. */
-function listHarms(untested: Untested, { failure, standard: { configuration } }: Question): string[] {
+function listHarms(untested: Untested, { failure, warnings, standard }: Question): string[] {
+  const { configuration } = standard;
+  // No doubt overrules a warning that rests on nothing, so its outage stands whatever the answers are.
+  const isTooLong = warnings.some(
+    (one) => !one.restsOn && one.isEstimate && wouldFail(one, 'rto', standard, [failure]),
+  );
   const isCause = (kind: HarmKind, missesWithAnyWay: boolean): boolean => {
     const misses = OBJECTIVES.find((name) => HARMS_OF[name].includes(kind));
+    if (kind === 'outage' && isTooLong && untested.parts?.every(({ onlyAdds }) => onlyAdds)) return false;
     return mayCause(untested, { kind, misses }, { failure, configuration, missesWithAnyWay });
   };
   const harms: string[] = HARMS.filter((kind) => isCause(kind, true));
@@ -75,7 +89,12 @@ function listOfWarnings(question: Question): FileDoubt[] {
   return warnings.flatMap((warning): FileDoubt[] => {
     const { about, text, restsOn, accepted } = warning;
     // Some warnings ask only whether applications use what they are about.
-    if (!restsOn || (accepted !== undefined && restsOn.option === `--accept ${about}=REASON`)) return [];
+    if (
+      !restsOn ||
+      restsOn.option === CLUSTER_OPTION ||
+      (accepted !== undefined && restsOn.option === `--accept ${about}=REASON`)
+    )
+      return [];
     const weighed = { ...warning, rulesOut: findRuledOut(warning, question) };
     const affects = asked.filter((name) => wouldFail(weighed, name, standard, [failure]));
     if (affects.length === 0) return [];

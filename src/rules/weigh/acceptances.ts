@@ -2,7 +2,7 @@ import { distance } from 'fastest-levenshtein';
 import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import { refusal } from '../../core/yaml/source.js';
-import { isFactKey, readAnswersFile } from '../../deployment/input/answers.js';
+import { isFact, readAnswersFile } from '../../deployment/input/answers.js';
 import { PROBLEMS } from '../registry.js';
 
 /** The reason for which the user accepts a warning or an untested part, by its name. */
@@ -54,7 +54,7 @@ function inOption(text: string, parts: readonly string[]): Entry {
 
 async function inFile(file: string, parts: readonly string[]): Promise<Entry[]> {
   const { entries: all, source } = await readAnswersFile(file);
-  const own = all.filter(([name]) => !isFactKey(name));
+  const own = all.filter((entry) => !isFact(entry));
   const entries = own.map(([name, reason]): Entry => [name, typeof reason === 'string' ? reason : '']);
   const problems = entries.flatMap((entry, index) => {
     const [name, written] = own[index] ?? entry;

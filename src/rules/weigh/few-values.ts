@@ -1,33 +1,26 @@
+import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
-import { applyFacts, NODES_OPTION, WATCHDOG_OPTION } from '../../cluster/source/facts.js';
-import type { Source } from '../../cluster/source/source.js';
+import { applyFacts, CLUSTER_OPTION, WATCHDOG_OPTION } from '../../cluster/source/facts.js';
 import { UsageError } from '../../core/errors.js';
 import { importSource } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
 import type { Objectives, Warning } from '../rule.js';
 import { describeAssumption } from './assumptions.js';
 import { promisesOf } from '../../verdict/hazards/promises.js';
-import { wouldFail, type ListFailures } from './failure.js';
+import { OBJECTIVES, wouldFail, type ListFailures } from './failure.js';
 import { configurationOf } from '../../deployment/input/configuration.js';
 import { warningsOf } from './configuration.js';
 import type { Alternatives, ObjectiveName, Standard, Untested } from './standard.js';
-import type { Input } from '../../deployment/input/input.js';
-import { AFFECTED, listOpenParts } from './untested.js';
+import type { Input, Stack } from '../../deployment/input/input.js';
+import { AFFECTED, listDifferences, listOpenParts } from './untested.js';
 import { bootstrapConfig } from '../../cluster/components/patroni/node-config.js';
 import { scalarText } from '../../cluster/components/patroni/values.js';
-import type { LoadedDeployment } from '../../deployment/load.js';
-import { formatAnyOf } from '../../deployment/describe.js';
+import { GUESSES, type Unknown } from '../../deployment/table/alternatives.js';
+import { CONTRADICTED } from '../../deployment/table/check-stated.js';
+import { applySet } from './apply-set.js';
+import { formatAnyOf, formatList } from '../../deployment/describe.js';
 
 /** An unknown with few possible values is judged with each of them. Where all agree, its value does not matter. */
-
-interface Unknown {
-  /** The option by which doubts ask for it. */
-  option: string;
-  /** Each possible value, as the source that has it. */
-  listValues: (source: Source, deployment: LoadedDeployment) => { value: string; source: Source }[];
-  /** Names some of its values, after "missed". */
-  describe: (values: readonly string[]) => string;
-}
 
 /** What the rules say with one value. `isOpen`: a doubt still asks for the same option. */
 interface Outcome {
@@ -35,12 +28,14 @@ interface Outcome {
   warnings: Warning[];
   standard: Standard;
   isOpen: boolean;
+  /** The names of the twin's untested parts. */
+  parts: string[];
 }
 
 function defineRelease(program: 'etcd' | 'patroni', title: string, releases: readonly string[]): Unknown {
   return {
     option: `--running ${program}=VERSION`,
-    listValues: (source) =>
+    listValues: ({ source }) =>
       releases.map((release) => ({
         value: release.replace(/\.\d+$/, ''),
         source: { ...source, releases: { ...source.releases, [program]: release } },
@@ -52,28 +47,19 @@ function defineRelease(program: 'etcd' | 'patroni', title: string, releases: rea
 const UNKNOWNS: readonly Unknown[] = [
   {
     option: WATCHDOG_OPTION,
-    listValues: (source) =>
+    listValues: ({ source }) =>
       (['present', 'absent'] as const).map((watchdog) => ({
         value: watchdog,
         source: applyFacts(source, { watchdog }),
       })),
     describe: ([value]) => `${value === 'present' ? 'with' : 'without'} a watchdog device`,
   },
-  {
-    option: NODES_OPTION,
-    listValues: (source) => {
-      // Beside a project of one node, other hosts may run more than copies of that node.
-      if (source.differences.some(({ option }) => option === NODES_OPTION)) return [];
-      // Nobody asks how a cluster of one node fails over.
-      return [2, 3, 4].map((nodes) => ({ value: `${nodes}`, source: applyFacts(source, { nodes }) }));
-    },
-    describe: (values) => `with ${formatAnyOf(values.map((value) => (value === '4' ? 'more' : value)))} nodes`,
-  },
+  ...GUESSES,
   defineRelease('etcd', 'etcd', ['3.3.27', '3.4.37', '3.5.16', '3.6.4']),
   defineRelease('patroni', 'Patroni', ['2.1.7', '3.3.8', '4.0.7']),
   {
     option: '--show-config FILE',
-    listValues: (source) => {
+    listValues: ({ source }) => {
       const { configCommands: all = [] } = source;
       const lines = new Set(all.flatMap(({ path, line, isConditional }) => (isConditional ? `${path}:${line}` : [])));
       if (lines.size !== 1) return [];
@@ -87,7 +73,7 @@ const UNKNOWNS: readonly Unknown[] = [
   {
     option: '--show-config FILE',
     // Only the bootstrap.dcs of the node that has made the cluster is in force, unless something else writes it.
-    listValues: (source, { parsed }) => {
+    listValues: ({ source, deployment: { parsed } }) => {
       if (source.configCommands?.length || source.differences.some(({ kind }) => kind === 'unread')) return [];
       return parsed.patroni.nodes.map(({ values }, index) => {
         const value = scalarText(values['name']) || `node ${index + 1}`;
@@ -108,22 +94,39 @@ export async function weighUnknowns(
   let warnings = [...given];
   const alternatives: Alternatives[] = [];
   for (const unknown of UNKNOWNS) {
-    const { option } = unknown;
-    const names = listDependent(input, warnings, option);
+    const { option, guess } = unknown;
+    const names = guess ? (isGuessed(input, guess) ? OBJECTIVES : []) : listDependent(input, warnings, option);
     const outcomes = names.length > 0 ? await judgeEach(unknown, input, objectives) : [];
     if (outcomes.length === 0 || outcomes.some(({ isOpen }) => isOpen)) continue;
     warnings = warnings.map((warning) => makeCertain(warning, option, outcomes));
-    alternatives.push(...names.flatMap((objective) => compareOutcomes(objective, unknown, outcomes, listFailures)));
+    const compare = guess ? compareGuesses : compareOutcomes;
+    alternatives.push(...names.flatMap((objective) => compare(objective, unknown, outcomes, listFailures)));
+    if (guess) warnings = warnings.map((warning) => restOnGuess(warning, guess.subject, outcomes, listFailures));
   }
   return { warnings, alternatives };
 }
 
-/** Returns the untested parts, each with the objectives that no value of its unknown misses. */
+/**
+ * Returns the untested parts, each with the objectives that no value of its unknown misses. The guesses that can turn an
+ * objective are added as one more part.
+ */
 export function markAgreed(untested: readonly Untested[], alternatives: readonly Alternatives[]): Untested[] {
-  return untested.map((part) => ({
+  const marked = untested.map((part) => ({
     ...part,
     agreed: alternatives.flatMap(({ option, objective, text }) => (option === part.option && !text ? objective : [])),
   }));
+  const turning = alternatives.filter(({ option, text }) => option === CLUSTER_OPTION && text !== undefined);
+  if (turning.length === 0) return marked;
+  const agreed = OBJECTIVES.filter((name) => turning.every(({ objective }) => objective !== name));
+  const reason = `Guessed: ${formatList(turning.flatMap(({ subject }) => subject ?? []))}.`;
+  return [...marked, { part: 'cluster', kind: 'assumed', isGuess: true, option: CLUSTER_OPTION, agreed, reason }];
+}
+
+/** A running cluster takes no answers, and the user may have accepted a guess by its name. */
+function isGuessed(input: Input, { subjects }: NonNullable<Unknown['guess']>): boolean {
+  const own = listDifferences(input).filter(({ guess }) => guess !== undefined && subjects.includes(guess));
+  const isOpen = own.some(({ name = '' }) => !Object.hasOwn(input.accepted ?? {}, name));
+  return isOpen && (!input.imported?.source.hosts || own.some(({ kind }) => kind === 'assumed'));
 }
 
 /** Returns the objectives that a doubt with this option leaves undecided. */
@@ -136,10 +139,12 @@ function listDependent(input: Input, warnings: readonly Warning[], option: strin
 /** A value that the files contradict, such as fewer nodes than they name, is not a possible one. */
 async function judgeEach({ option, listValues }: Unknown, input: Input, objectives: Objectives): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
-  for (const { value, source } of input.imported ? listValues(input.imported.source, input.imported.deployment) : []) {
+  const values = input.imported ? listValues(input.imported) : [];
+  for (const { value, source } of values.length > 1 ? values : []) {
     try {
       const imported = await importSource(source);
-      const own = { ...input, imported, stack: await parseImported(imported, {}), running: imported.running };
+      const stack = keepChoices(await parseImported(imported, {}), input);
+      const own = applySet({ ...input, imported, stack, running: imported.running });
       const warnings = await warningsOf(own, objectives);
       const configuration = await configurationOf(own);
       const standard = { configuration, promises: promisesOf(configuration), objectives };
@@ -148,14 +153,85 @@ async function judgeEach({ option, listValues }: Unknown, input: Input, objectiv
         standard,
         warnings: warnings.map((one) => ({ ...one, accepted: input.accepted?.[one.about] })),
         isOpen: listDependent(own, warnings, option).length > 0,
+        parts: listOpenParts(own).map(({ name }) => name),
       });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      if (error.code !== 'NODE_COUNT') return [];
+      if (error.code !== 'NODE_COUNT' && error.code !== CONTRADICTED) return [];
     }
   }
   return outcomes;
 }
+
+/** The settings that the command has changed, as with `--set`, hold with every value. */
+function keepChoices(stack: Stack, { stack: chosen, ownStack }: Input): Stack {
+  if (!ownStack) return stack;
+  const listChanged = <Values extends object>(now: Values | undefined, before: Values | undefined): Partial<Values> =>
+    Object.fromEntries(
+      Object.entries(now ?? {}).filter(([key, value]) => !isDeepStrictEqual(value, Reflect.get(before ?? {}, key))),
+    ) as Partial<Values>;
+  const changed = (['settings', 'patroni', 'postgresql', 'local'] as const).flatMap((key) => {
+    const values = listChanged<object>(chosen[key], ownStack[key]);
+    return Object.keys(values).length > 0 ? [[key, { ...stack[key], ...values }] as const] : [];
+  });
+  return { ...stack, ...Object.fromEntries(changed), ...(chosen.replication && { replication: chosen.replication }) };
+}
+
+/** A warning that decides a failure with only some values of a guess is not the user's mistake, and gets no fix. */
+function restOnGuess(warning: Warning, subject: string, outcomes: readonly Outcome[], list: ListFailures): Warning {
+  const decides = ({ warnings, standard }: Outcome): boolean =>
+    warnings.some(
+      (one) => one.about === warning.about && OBJECTIVES.some((name) => wouldFail(one, name, standard, list(standard))),
+    );
+  const deciding = outcomes.filter(decides);
+  const isElsewhere = ({ warnings }: Outcome): boolean => warnings.some(({ about }) => about === warning.about);
+  if (warning.restsOn || !outcomes[0] || !deciding.includes(outcomes[0]) || outcomes.every(isElsewhere)) return warning;
+  const restsOn = { subject, assumed: outcomes[0].value, option: CLUSTER_OPTION };
+  return { ...warning, restsOn, fix: undefined, whyNoFix: `It rests on a guess about ${subject}.` };
+}
+
+/** Unlike another unknown, a guess stays open wherever its values differ, since a run can overturn an estimate. */
+function compareGuesses(
+  objective: ObjectiveName,
+  { option, guess, describe }: Unknown,
+  outcomes: readonly Outcome[],
+  listFailures: ListFailures,
+): Alternatives[] {
+  const listRuling = ({ warnings, standard }: Outcome): Warning[] =>
+    warnings.filter((one) => wouldFail(one, objective, standard, listFailures(standard)));
+  const isCommon = ({ about }: Warning): boolean =>
+    outcomes.every((one) => listRuling(one).some((other) => other.about === about));
+  const listOwn = (one: Outcome): string[] => [
+    ...listRuling(one).flatMap((warning) => (isCommon(warning) ? [] : `\`${warning.about}\``)),
+    ...one.parts.flatMap((name) =>
+      outcomes.every(({ parts }) => parts.includes(name)) ? [] : `${name} is not tested`,
+    ),
+  ];
+  const [worse = [], better = []] = [true, false].map((isWorse) =>
+    outcomes.filter((one) => listOwn(one).length > 0 === isWorse),
+  );
+  const name = (some: readonly Outcome[]): string => describe(some.map(({ value }) => value));
+  const common = { option, objective, subject: guess?.subject };
+  if (worse.length > 0) {
+    const missed = `missed ${name(worse)} (${[...new Set(worse.flatMap(listOwn))].join(', ')})`;
+    const met = better.some((one) => listRuling(one).length === 0) ? `met ${name(better)}, and ` : '';
+    return [{ ...common, text: `As far as the files show, ${OBJECTIVE_NAMES[objective]} is ${met}${missed}.` }];
+  }
+  const estimate = (one: Outcome | undefined): number => one?.standard.configuration.estimateMs ?? 0;
+  const slowest = outcomes.toSorted((a, b) => estimate(b) - estimate(a)).slice(0, 1);
+  const ms = estimate(slowest[0]) - estimate(outcomes[0]);
+  const mayMiss =
+    objective === 'rto' && ms > 0 && outcomes.some((one) => listRuling(one).some(({ isEstimate }) => isEstimate));
+  const text = `The outage can be ${Math.ceil(ms / 1000)} s longer ${name(slowest)}.`;
+  return [{ ...common, text: undefined, ...(mayMiss && { longer: { ms, text } }) }];
+}
+
+const OBJECTIVE_NAMES: Readonly<Record<ObjectiveName, string>> = {
+  rto: 'the RTO',
+  rpo: 'the RPO',
+  'one-primary': 'the rule of one primary',
+  integrity: 'the recovery of all nodes',
+};
 
 function makeCertain(warning: Warning, option: string, outcomes: readonly Outcome[]): Warning {
   const isSame = ({ about, rulesOut, restsOn }: Warning): boolean =>

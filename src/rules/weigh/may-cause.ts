@@ -4,7 +4,7 @@ import type { Configuration } from '../../verdict/hazards/promises.js';
 import { HARMS_OF, type Failure } from './failure.js';
 import type { ObjectiveName, Untested } from './standard.js';
 import { AFFECTED } from './untested.js';
-import { NODES_OPTION } from '../../cluster/source/facts.js';
+import { CLUSTER_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
 
 interface Harm {
   kind: HarmKind;
@@ -31,6 +31,8 @@ export function mayCause(
   const [{ failure }, { part }] = [run, untested];
   // A further node of the twin, which the user may not have, causes no harm.
   if (untested.option === NODES_OPTION) return false;
+  // The warnings that rest on such a guess name its harms.
+  if (untested.option === CLUSTER_OPTION) return false;
   // Without failsafe mode, a leader demotes itself whichever DCS it has lost.
   const isDemoted = failure.situations.includes('dcs-gone') && !run.configuration.patroni.failsafeMode;
   if (part === 'dcs' && kind === 'outage' && isDemoted) return false;

@@ -1,7 +1,16 @@
-import { askForVariable, DRILL_OPTION } from '../../cluster/source/facts.js';
+import {
+  askForVariable,
+  CLUSTER_OPTION,
+  DRILL_OPTION,
+  ENTRY_OPTION,
+  NODES_OPTION,
+} from '../../cluster/source/facts.js';
 import type { NextStep } from '../../cluster/source/origin.js';
 import { splitLines, type Source } from '../../cluster/source/source.js';
 import type { Change } from '../../cluster/topology/changes.js';
+import { ANSWERS_FILE } from '../../deployment/input/answers.js';
+import { formatBlock } from '../../deployment/table/block.js';
+import { tabulateImport } from '../../deployment/table/tabulate.js';
 import { formatFlags } from '../../core/shell.js';
 import type { Objectives } from '../rule.js';
 import type { Untested, Questions } from './standard.js';
@@ -27,7 +36,7 @@ export function chooseStep({ option, kind = 'assumed' }: Doubt, input: Input, ob
   };
   if (option === DRILL_OPTION || (option === undefined && kind !== 'unread' && kind !== 'assumed')) return drill;
   const [flag = ''] = option?.split(' ') ?? [];
-  if (flag === '--running' || flag === '--entry' || flag === '--accept') return { option };
+  if (flag === CLUSTER_OPTION || flag === '--running' || flag === '--entry' || flag === '--accept') return { option };
   if (isRunning) {
     if (flag === '--dsn' || (option === '--ssh HOST' && input.place?.ssh !== undefined)) return { option };
     return kind === 'assumed' ? drill : {};
@@ -54,6 +63,7 @@ function formatLimits({ rtoMs, rpoMs }: Objectives): string {
 /** One sentence without its full stop. A drill is never named without what it does. */
 export function describeStep({ option, command, breaksCluster }: NextStep): string {
   if ((command ?? option) === undefined) return 'Audit again once it can be read';
+  if (option === CLUSTER_OPTION) return `Settle it with the block \`cluster\` of ${ANSWERS_FILE}`;
   if (!breaksCluster) return `Settle it with \`${command ?? option}\``;
   return `Only the running cluster can tell: \`${command}\` prints a plan, and with \`--allow-faults\` it breaks that cluster`;
 }
@@ -86,7 +96,12 @@ export function listQuestions(steps: readonly OpenStep[], input: Input, objectiv
   const command = steps.find(({ breaksCluster }) => breaksCluster)?.command;
   const commands = command === undefined ? [] : [{ command, breaksCluster: true }];
   if (!decides) return commands.length > 0 ? { file, lines: [], commands } : undefined;
-  return file === undefined ? { lines: [], options, commands } : { file, lines: options.map(formatAnswer), commands };
+  const hasBlock = options.includes(CLUSTER_OPTION);
+  if (file === undefined && !hasBlock) return { lines: [], options, commands };
+  // The block states the nodes and the entry too.
+  const others = options.filter((one) => !hasBlock || ![CLUSTER_OPTION, NODES_OPTION, ENTRY_OPTION].includes(one));
+  const block = hasBlock && input.imported ? formatBlock(tabulateImport(input.imported)).split('\n') : [];
+  return { file: file ?? ANSWERS_FILE, lines: [...others.map(formatAnswer), ...block], commands };
 }
 
 /** Returns an option as a line of the file of answers. */

@@ -12,6 +12,10 @@ export interface Alternatives {
   objective: ObjectiveName;
   /** Undefined where all values have the same result. */
   text: string | undefined;
+  /** Of a guess in the table of the cluster: what the files do not tell. */
+  subject?: string | undefined;
+  /** Of such a guess: how much longer another value makes the outage of a dead leader. */
+  longer?: { ms: number; text: string } | undefined;
 }
 
 /** A part of the user's cluster that the twin lacks, or has one of ours for. */
@@ -20,6 +24,8 @@ export interface Untested extends NextStep {
   kind: Change['kind'];
   /** The objectives for which all possible values of its unknown have the same result. Only drills need that value. */
   agreed?: readonly ObjectiveName[];
+  /** It is a guess in the table of the cluster, so the rules know all that another value changes. */
+  isGuess?: boolean;
   /** The names with which the user may accept it. Absent if it visibly changes a setting. */
   acceptable?: readonly string[] | undefined;
   /** In sentences. */
@@ -45,7 +51,10 @@ export interface Standard {
 
 /** A difference between the cluster and its twin that leaves objectives undecided, unless the user accepts it. */
 export interface UntestedPart
-  extends NextStep, Pick<Untested, 'kind'>, Pick<Change, 'overrules' | 'changesSettings' | 'otherRoute' | 'file'> {
+  extends
+    NextStep,
+    Pick<Untested, 'kind'>,
+    Pick<Change, 'overrules' | 'changesSettings' | 'otherRoute' | 'file' | 'guess' | 'onlyAdds'> {
   /** Its name for `--accept`. Several lines can share one. */
   name: string;
   at: string;

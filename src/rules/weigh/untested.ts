@@ -1,5 +1,5 @@
 import type { Assumption, NextStep } from '../../cluster/source/origin.js';
-import { DRILL_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
+import { DRILL_OPTION } from '../../cluster/source/facts.js';
 import { requirement } from '../../deployment/fix.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { isHarmless, type ClusterPart, type Change } from '../../cluster/topology/changes.js';
@@ -73,6 +73,8 @@ export function listUntestedParts(input: Input): UntestedPart[] {
         changesSettings,
         otherRoute: difference.otherRoute,
         file: difference.file,
+        guess: difference.guess,
+        onlyAdds: difference.onlyAdds,
         accepted: Object.hasOwn(accepted, name) ? accepted[name] : undefined,
       };
     });
@@ -105,7 +107,8 @@ function explainParts(first: UntestedPart, same: readonly UntestedPart[], step: 
   const more = subjects.length > MOST_NAMED ? ` and ${subjects.length - MOST_NAMED} more` : '';
   const reason = `${LABELS[kind] ?? 'Not tested'}: ${subjects.slice(0, MOST_NAMED).join(', ')}${more}.`;
   const acceptable = same.some(({ changesSettings }) => changesSettings) ? undefined : same.map(({ name }) => name);
-  return { part: affects, kind, ...step, acceptable, reason, parts: same };
+  const isGuess = same.every(({ guess }) => guess === 'nodes' || guess === 'entry');
+  return { part: affects, kind, ...step, acceptable, reason, parts: same, ...(isGuess && { isGuess }) };
 }
 
 /** Says what settles a part, and what accepting it would mean. */
@@ -124,11 +127,11 @@ export function lacksDynamicConfig({ imported, stack }: Input): boolean {
 
 /**
  * Whether a part keeps an objective from being met. Where the files meet it with every value of an unknown, a run still
- * needs the true value, since it ran with only one. The number of nodes is the exception: the rules know all that it changes.
+ * needs the true value, since it ran with only one. A guess in the table of the cluster is the exception.
  */
-export function leavesOpen({ part, option, agreed = [] }: Untested, objective: ObjectiveName, hasRun = true): boolean {
+export function leavesOpen({ part, isGuess, agreed = [] }: Untested, objective: ObjectiveName, hasRun = true): boolean {
   if (!AFFECTED[part].includes(objective)) return false;
-  return !agreed.includes(objective) || (hasRun && option !== NODES_OPTION);
+  return !agreed.includes(objective) || (hasRun && !isGuess);
 }
 
 /** Returns the first part that keeps an objective from being met. */
@@ -191,9 +194,10 @@ export function findHiddenVariables(input: Input, warning: Warning): Change | un
   return listDifferences(input).find((one) => one.kind === 'premise' && one.overrules !== undefined && isOpen(one));
 }
 
-function mayOverrule(part: UntestedPart, warning: Warning, { imported }: Input): boolean {
-  const { kind, affects } = part;
-  const { rulesOut } = warning;
+function mayOverrule(part: UntestedPart, warning: Warning, input: Input): boolean {
+  const { kind, affects, onlyAdds } = part;
+  const { rulesOut, cause } = warning;
+  if (onlyAdds && cause?.of === 'dynamic' && placeOf(input, cause) !== null) return false;
   const isAffected = affects === 'cluster' || (rulesOut !== undefined && AFFECTED[affects].includes(rulesOut));
-  return kind === 'unread' && isAffected && sharesConfiguration(part, warning, imported?.source);
+  return kind === 'unread' && isAffected && sharesConfiguration(part, warning, input.imported?.source);
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { ProgramSetting } from '../../cluster/components/bound.js';
+import { clusterTableSchema } from '../../cluster/topology/cluster-table.js';
 import type { Edit } from '../../cluster/source/edit.js';
 
 const objective = z.enum(['rto', 'rpo', 'one-primary', 'integrity']);
@@ -98,6 +99,7 @@ const doubtSchema = z.strictObject({
 /** `filesSay` of a scenario. With it, `replay` needs none of the user's files. */
 export const filesSaySchema = z
   .strictObject({
+    cluster: clusterTableSchema.optional().describe('The hosts and routes, as they were understood.'),
     warnings: z.array(warningSchema),
     doubts: z.array(doubtSchema),
     settingLines: z

@@ -47,7 +47,7 @@ export function listOpenPoints(
   const ofOpen = open.flatMap((doubt) =>
     listQuestions(doubt).map((one) => (doubt.rule && named.includes(doubt.rule) ? { ...one, fix: undefined } : one)),
   );
-  const questions = [...ofOpen, ...ofBehind, ...asked.flatMap(({ question }) => question ?? [])];
+  const questions = dropRepeats([...ofOpen, ...ofBehind, ...asked.flatMap(({ question }) => question ?? [])]);
   const told = new Set([...named, ...[...open, ...behind, ...asked].map(({ rule }) => rule)]);
   const hasFailed = checks.some(({ verdict }) => verdict === 'fail');
   const remarks = untested.filter(({ rule, isOfPass }) => !(rule && told.has(rule)) && !(isOfPass && hasFailed));
@@ -82,6 +82,11 @@ function toNotTested({ text, detail, at, risk }: FileRemark, audit?: string): No
     ...(risk && { risk }),
     ...(risk && audit && { audit }),
   };
+}
+
+/** Several doubts can ask the same. */
+export function dropRepeats(questions: readonly OpenQuestion[]): OpenQuestion[] {
+  return [...new Map(questions.map((one) => [JSON.stringify(one), one])).values()];
 }
 
 /** The doubt of an older run has only its two sentences. */

@@ -7,6 +7,7 @@ import type { SitePromotion } from '../measure/failover/sites.js';
 import type { DataResult } from '../measure/rejoin/data.js';
 import type { StepSummary } from '../measure/events/step-summaries.js';
 import type { ClientOutcome } from '../measure/routes/clients.js';
+import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
 import type { NoCluster } from '../../history/no-cluster.js';
 import type { BugOfRun } from './known-bugs.js';
 import type { RestartNote } from '../measure/cluster/restarts.js';
@@ -78,6 +79,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   isApplicationTest?: true;
   /** Present where the configuration of a twin formed no cluster. */
   noCluster?: NoCluster;
+  /** The hosts and routes that were made of the user's files. */
+  understood?: ClusterTable;
   ignoredLines?: RunStart['ignoredLines'];
   startedAt: string;
   durationMs: number;

@@ -165,6 +165,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
       facts.vipMoves.length > 0 &&
       attempt('virtualIps', () => ({ virtualIps: holdingsOf(facts) }))),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
+    ...(scenario.filesSay?.cluster && { understood: scenario.filesSay.cluster }),
     ...(scenario.adapted && { adapted: scenario.adapted }),
     ...(placed && { placement: placed.placement }),
     ...(compared && { differences: compared.differences }),

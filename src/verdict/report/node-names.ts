@@ -11,6 +11,7 @@ const OF_USER: ReadonlySet<string> = new Set<keyof RunResult | 'mistake'>([
   'seen',
   'accepted',
   'changes',
+  'understood',
   'userOptions',
   'stackFile',
   'title',

@@ -1,3 +1,4 @@
+import { listTableRows } from '../../cluster/topology/cluster-table.js';
 import { formatStamp } from '../../core/harness-version.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../explain/run-result.js';
@@ -121,9 +122,17 @@ export function describeRun(
     blocks: [
       soft(describeContext(result)),
       isRepeatable && { only: ['html', 'markdown'], blocks: { code: [reproduce], language: 'sh' } },
+      clusterSection(result),
       ...listSections(run),
     ],
   };
+}
+
+/** A terminal has shown the table before the run. */
+function clusterSection({ understood }: RunResult): Block {
+  if (!understood) return false;
+  const blocks = [{ rows: listTableRows(understood) }, soft('The programs of a host die together. ? marks a guess.')];
+  return { id: 'cluster', title: 'The cluster that was tested', foldedIn: ['markdown', 'terminal'], blocks };
 }
 
 /** A bug that was planted needs no fix. */

@@ -102,6 +102,11 @@ export interface KnownBug {
 
 export type Presence = 'present' | 'absent' | 'unestablished';
 
+/** A branch, such as the tag 3.0 of an image, stands for its newest release. */
+function resolveBranch(release: string): string {
+  return /^\d+\.\d+$/.test(release) ? `${release}.999` : release;
+}
+
 /** "3.0.11" of "3.0.11-1+deb13u1"; undefined for a text that names no release. */
 export function releaseIn(text: string | undefined): string | undefined {
   return /^v?(\d+\.\d+\.\d+)/.exec(text ?? '')?.[1];
@@ -121,7 +126,8 @@ export function hasChange(release: string, firsts: readonly string[]): boolean {
   return first !== undefined && isSince(release, first);
 }
 
-export function presenceIn({ program, releases }: KnownBug, release: string): Presence {
+export function presenceIn({ program, releases }: KnownBug, named: string): Presence {
+  const release = resolveBranch(named);
   const { since, fixedIn, unestablished = [] } = releases;
   if (fixedIn.length === 0 && isNewerThanTables(program, release)) return 'unestablished';
   if (unestablished.some(([from, before]) => isSince(release, from) && !isSince(release, before)))
@@ -131,7 +137,7 @@ export function presenceIn({ program, releases }: KnownBug, release: string): Pr
 
 /** The nearest later release with the fix. */
 export function fixAfter({ releases }: KnownBug, release: string): string | undefined {
-  return releases.fixedIn.find((fixed) => isSince(fixed, release));
+  return releases.fixedIn.find((fixed) => isSince(fixed, resolveBranch(release)));
 }
 
 export function commandOf({ id, record, command = '' }: KnownBug): string {

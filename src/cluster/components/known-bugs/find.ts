@@ -24,9 +24,11 @@ export function statedReleases(running: Running = {}): Software['releases'] {
   return Object.fromEntries((Object.keys(PROGRAM_TITLES) as Program[]).map((name) => [name, [running[name]]]));
 }
 
-/** The known releases of a program. */
+/** The known releases of a program. HAProxy's images are commonly named by their branch. */
 export function releasesOf({ releases }: Software, program: Program): string[] {
-  return (releases[program] ?? []).flatMap((text) => releaseIn(text) ?? []);
+  return (releases[program] ?? []).flatMap(
+    (text = '') => releaseIn(text) ?? (program === 'haproxy' && /^\d+\.\d+$/.test(text) ? text : []),
+  );
 }
 
 /** The bug, if these releases have or may have it, and the settings do not rule it out. An unknown release has none. */

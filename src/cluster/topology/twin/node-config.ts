@@ -73,7 +73,8 @@ function postgresSectionOf(twin: Twin, node: string): Mapping {
       : addresses && `${addresses.join(',')}:${hosts.portOf({ port: 'postgres' })}`,
     connect_address: own.announces && hosts.endpointOf(own.announces, node),
     authentication: logins.authenticationOf(node),
-    pg_hba: own.hbaFrom === 'dynamic' ? null : own.hba && hbaOf(twin, node),
+    // The template's lines admit only our own account for replication.
+    pg_hba: own.hbaFrom === 'dynamic' ? null : (own.hba ?? own.accounts) && hbaOf(twin, node),
     use_unix_socket: usesSocket,
     use_unix_socket_repl: usesSocketToReplicate,
     // The harness and pgBackRest keep their socket.

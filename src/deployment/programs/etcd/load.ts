@@ -4,6 +4,7 @@ import { isSameHost } from '../../../cluster/source/addresses.js';
 import type { Instance } from '../../deployment.js';
 import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import type { Findings } from '../../../cluster/source/section.js';
+import { findSourceHost } from '../../shared-machines.js';
 import type { StandIns } from '../../stand-ins.js';
 import { EtcdMember, timersOf } from '../../../cluster/topology/programs/etcd/member.js';
 import { findLaunches, type Source } from '../../../cluster/source/source.js';
@@ -57,6 +58,7 @@ export function resolveEtcd({
   nodes: { network, dcs },
   servers,
   findings,
+  statedHosts,
 }: Omit<Loading, 'etcd' | 'patroni' | 'hosts' | 'virtualIp' | 'haproxy' | 'pgbouncer'>): EtcdDeployment {
   for (let number = 1; number <= servers.nodeCount; number += 1) network.machine(`patroni${number}`);
   const sources = dcs.etcd;
@@ -83,9 +85,10 @@ export function resolveEtcd({
     host.machine ? [host.name, ...host.addresses] : [],
   );
   const real = etcd.real ?? (deployed?.length ? deployed : undefined);
-  const members = takeDcsMembers(network, declared, findings, { real, pinned });
+  const isOwnHost = (address: string): boolean => source.isComplete && findSourceHost(source, address) !== undefined;
+  const members = takeDcsMembers(network, declared, findings, { real, pinned, statedHosts, isOwnHost });
   const instances = listInstances(members.size);
-  const isCounted = Boolean(declared ?? etcd.real ?? deployed?.length);
+  const isCounted = Boolean(declared ?? etcd.real ?? statedHosts ?? deployed?.length);
   return { timers, members, instances, isCounted, hasOwnFiles: instances.length > 0, places: network.standIns.places };
 }
 

@@ -161,7 +161,10 @@ function parseYaml(file: SourceFile, { env }: Launch): Written[] {
     const expected = placeholder
       ? `a value for ${name}, got the placeholder ${placeholder}: fill in the variable, here or with --env-file`
       : `milliseconds without a unit or quotes for ${name}`;
-    throw new UsageError(`${at.path}:${at.line}:1: expected ${expected}`, INVALID);
+    throw new UsageError(`${at.path}:${at.line}:1: expected ${expected}`, {
+      ...INVALID,
+      advises: placeholder ? ['--env-file'] : [],
+    });
   }
   return settings;
 }

@@ -74,6 +74,7 @@ export function refuseMisfits(source: HaproxyFiles, lines: readonly string[]): v
     throw new UsageError(`${exactPlace(source, number)}:1: ${twice}`, {
       ...INVALID,
       hint: 'These files are read as parts of one configuration. Give the whole configuration of each host a --haproxy of its own.',
+      advises: ['--haproxy'],
     });
   }
 }

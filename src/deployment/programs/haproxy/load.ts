@@ -70,14 +70,16 @@ export function resolveServers({
   const knowsNodes = isCounted || source.nodeCount !== undefined;
   const usualCount = nodes.topology.services.filter(({ role }) => role === 'patroni').length;
   const nodeCount = source.nodeCount ?? (isCounted ? nodes.members.count : usualCount);
-  if (nodeCount < nodes.members.count)
+  // The answers get their error from the comparison with the whole table.
+  if (nodeCount < nodes.members.count && !source.stated?.hosts)
     throw new UsageError(`expected --nodes of at least ${nodes.members.count}, as the files name, got ${nodeCount}`, {
       code: 'NODE_COUNT',
+      advises: ['--nodes'],
     });
   const binds = proxies
     .flatMap((one) => one.binds)
     .toSorted((a, b) => Number(b.use === 'write') - Number(a.use === 'write'));
-  return { proxies, plan: proxies[0]?.plan, binds, knowsNodes, nodeCount };
+  return { proxies, plan: proxies[0]?.plan, binds, knowsNodes, nodeCount: Math.max(nodeCount, nodes.members.count) };
 }
 
 export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
@@ -109,7 +111,7 @@ export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
     findings.assume(
       'client route',
       "the virtual IP, at which HAProxy does not listen; leave out vip-manager's file to test HAProxy",
-      { kind: 'premise' },
+      { kind: 'premise', guess: 'route' },
     );
   const entrance: BindSite['entrance'] = isBehindPooler ? 'pooler' : hasAddress && !isApart ? 'virtual-ip' : 'direct';
   if (
@@ -152,8 +154,9 @@ function placeProxies(
     origin: { kind: 'assumption', subject: 'the hosts of HAProxy', assumed: value, option: '--ssh HOST' },
   });
   const isLoose = proxies.every(({ launch }) => !launch.host);
+  const stated = proxies[0] && hosts.listStated(proxies[0].launch);
   const placed: Placement[] =
-    isLoose && proxies.length === 1
+    isLoose && proxies.length === 1 && !stated
       ? proxies.map((one) => ({ ...one, host: assume(beside[0] ?? hosts.addProxy()) }))
       : hosts.place(proxies, {
           signs: [
@@ -161,6 +164,14 @@ function placeProxies(
           ],
           guess: (_proxy, taken) => beside.find((host) => !taken.includes(host)),
         });
+  const [first] = placed;
+  if (stated && first) {
+    const others = stated.filter((value) => !placed.some(({ host }) => host.value === value));
+    return [
+      ...placed,
+      ...others.map((value): Placement => ({ ...first, host: { value, origin: { kind: 'answer' } }, isCopy: true })),
+    ];
+  }
   const model = placed.find(({ host }) => beside.includes(host.value));
   const isListed = (host: string): boolean =>
     source.isComplete || (!isLoose && holders.some((one) => one.host === host && !one.isCopy));
@@ -168,6 +179,7 @@ function placeProxies(
   if (!model || lacking.length === 0) return placed;
   findings.assume('hosts of HAProxy', 'each host that can have the virtual IP, with the same file', {
     kind: 'premise',
+    guess: 'haproxy',
     option: '--haproxy FILE',
   });
   return [...placed, ...lacking.map((host) => ({ ...model, host: assume(host), isCopy: true }))];

@@ -35,6 +35,7 @@ export function parseHaproxyLaunches(
   if (launches.length === 0 && via?.length)
     throw new UsageError('expected the files of an HAProxy with --via, got none', {
       hint: 'In a twin, --via chooses among the ports of HAProxy. Add --haproxy FILE, or its host to --ssh.',
+      advises: ['--haproxy'],
     });
   const all = launches.flatMap((launch) =>
     parseLaunch(launch, findings, {

@@ -107,7 +107,9 @@ function chosenPorts({ write, read, others, reading: { via = [], pooler } }: Hap
   const isByPooler = pooler && [write, read].every((one) => isPooled(one, pooler));
   const chosen = `${write.port} for writes and ${read.port} for reads${isByPooler ? ', both with PgBouncer' : ''}`;
   const why = `assumed: ${chosen}, not ${rivals.map(({ port }) => port).join(' or ')}`;
-  return [{ at: 'not known', was: "the applications' ports", why, kind: 'premise', option: '--via PORT' }];
+  return [
+    { at: 'not known', was: "the applications' ports", why, kind: 'premise', guess: 'route', option: '--via PORT' },
+  ];
 }
 
 /** A note where members are missing among the servers for writes. */

@@ -21,8 +21,12 @@ export function refuseUnknownSyntax(
   release: string | undefined,
 ): void {
   const { sections } = source;
-  const refuse = (line: number, message: string, hint: string): never => {
-    throw new UsageError(`${exactPlace(source, line)}:1: ${message}`, { code: 'IMPORT_HAPROXY', hint });
+  const refuse = (line: number, message: string, hint: string, option: string): never => {
+    throw new UsageError(`${exactPlace(source, line)}:1: ${message}`, {
+      code: 'IMPORT_HAPROXY',
+      hint,
+      advises: [option],
+    });
   };
   const checks = sections.filter(({ kind }) => kind === 'healthcheck');
   if (checks[0] && release !== undefined && !isSince(release, HEALTHCHECK_SINCE))
@@ -30,12 +34,13 @@ export function refuseUnknownSyntax(
       checks[0].number,
       `expected HAProxy ${HEALTHCHECK_SINCE} or later for a healthcheck section, got ${release}`,
       'That release does not start with this file. Check --running.',
+      '--running',
     );
   for (const { options, line } of sections.flatMap((one) => serversOf(one, sections))) {
     const name = after(options, 'healthcheck');
     if (name === undefined || checks.some((one) => one.name === name)) continue;
     const hint = 'If HAProxy reads more files, give --haproxy once for each.';
-    refuse(line, `expected a section healthcheck ${name}, got none`, hint);
+    refuse(line, `expected a section healthcheck ${name}, got none`, hint, '--haproxy');
   }
 }
 

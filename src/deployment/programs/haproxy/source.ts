@@ -1,5 +1,5 @@
-import { UsageError } from '../../../core/errors.js';
-import { refuseForeignFile, renderingHint } from '../../../cluster/source/foreign-files.js';
+import { UsageError, type Advice } from '../../../core/errors.js';
+import { refuseForeignFile, adviseOnTemplate } from '../../../cluster/source/foreign-files.js';
 import { fillIn, placeholderIn, refuseStatements } from '../../../cluster/source/placeholders.js';
 import { scopeOf, sectionsOf, tokensOf, type ConfigSection } from '../../../cluster/components/haproxy/config-file.js';
 import { acceptsLeaderOnly, checkIn, hasUnreadCheck } from '../../../cluster/components/haproxy/health-check.js';
@@ -76,7 +76,7 @@ export function parseHaproxyFiles(
   const assumed: AssumedCondition[] = [];
   for (const { text, path } of files.filter(({ renderedBy }) => !renderedBy)) {
     refuseForeignFile(text, path, USUAL_PATH, 'IMPORT_HAPROXY');
-    refuseStatements(text, path, 'IMPORT_HAPROXY', renderingHint(text, USUAL_PATH));
+    refuseStatements(text, path, 'IMPORT_HAPROXY', adviseOnTemplate(text, USUAL_PATH));
   }
   // Web pages indent with no-break spaces. A template's {{ name }} has to be one word.
   const plain = joinedText({ files })
@@ -132,12 +132,12 @@ export function refusalAt(
   source: Lines,
   line: number,
   word: string,
-  { expected, hint }: { expected: string; hint: string },
+  { expected, ...advice }: Advice & { expected: string },
 ): UsageError {
   const column = Math.max(0, source.lines[line - 1]?.indexOf(word) ?? 0) + 1;
   return new UsageError(`${exactPlace(source, line)}:${column}: expected ${expected}, got ${word}`, {
     code: 'IMPORT_HAPROXY',
-    hint,
+    ...advice,
   });
 }
 
@@ -147,7 +147,11 @@ export function refusePlaceholder(source: Lines, line: number, needed: string): 
   const placeholder = /^\s*(\S+-format|http-re|stats )/.test(needed) ? undefined : placeholderIn(needed);
   if (!placeholder) return;
   const hint = 'Give variables with --env-file FILE, or import the file that HAProxy runs with.';
-  throw refusalAt(source, line, placeholder, { expected: 'a value for the placeholder', hint });
+  throw refusalAt(source, line, placeholder, {
+    expected: 'a value for the placeholder',
+    hint,
+    advises: ['--env-file'],
+  });
 }
 
 const UNREAD_CHECK = /option (external|tcp|pgsql)-check|agent-check/;
@@ -183,7 +187,7 @@ function refuseWithoutLeader(source: Lines & Pick<HaproxySource, 'sections'>, po
     if (found !== undefined) throw refusalAt(source, index + 1, found, { expected, hint });
   }
   const more = 'If HAProxy reads more files, such as a folder conf.d, give --haproxy once for each.';
-  throw refusalAt(source, back?.number ?? 1, 'none', { expected, hint: `${hint} ${more}` });
+  throw refusalAt(source, back?.number ?? 1, 'none', { expected, hint: `${hint} ${more}`, advises: ['--haproxy'] });
 }
 
 /** A `mode` in `defaults` stays, since other sections may need it. */
@@ -213,5 +217,6 @@ function refuseTwoClusters(source: Pick<HaproxySource, 'files' | 'sections'>): v
   throw new UsageError(`${exactPlace(source, other.front.number)}: expected one cluster, got two: ${two}`, {
     code: 'TWO_CLUSTERS',
     hint: 'Choose one by its port for writes: --via PORT.',
+    advises: ['--via'],
   });
 }

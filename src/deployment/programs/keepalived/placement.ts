@@ -67,11 +67,17 @@ export function placeKeepalived(
     ? IN_ORDER
     : "its own, without a node; a member's name in a file's name or folder says otherwise";
   for (const { address = '', host, launch } of placed) {
-    if (!isApart(address) && !hosts.at(address) && !launch.host) hosts.learn(host.value, address);
+    const mayBeOwn = !isApart(address) || (host.origin.kind === 'answer' && !isNode(host.value));
+    if (mayBeOwn && !hosts.at(address) && !launch.host) hosts.learn(host.value, address);
     if (host.origin.kind === 'assumption' && (address === '' || isNode(host.value)))
-      findings.assume('hosts of keepalived', where, { kind: 'premise' });
+      findings.assume('hosts of keepalived', where, { kind: 'premise', guess: 'keepalived' });
   }
-  if (isComplete) return addCopies(placed, [], context);
+  const stated = all[0] && hosts.listStated(all[0].launch)?.filter((host) => !taken.includes(host));
+  // The peers whose files are not given are the other hosts of the answers.
+  const unplaced = [...new Set(peers)].filter((peer) => hosts.at(peer) === undefined);
+  const unnamed = stated?.filter((host) => !peers.some((peer) => hosts.at(peer) === host)) ?? [];
+  for (const [index, host] of unnamed.entries()) hosts.learn(host, unplaced[index]);
+  if (isComplete || stated) return addCopies(placed, [], context);
   const isUnread = (host: string): boolean =>
     !taken.includes(host) && !(isNode(host) && hosts.network.machine(host).onHost);
   for (const address of new Set(peers.filter((peer) => all.every((one) => one.peers.includes(peer))))) {

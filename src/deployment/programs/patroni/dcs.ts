@@ -57,7 +57,7 @@ export function takeDcs(
       'DCS',
       nodes.length === 0 ? '3 × etcd' : '3 × etcd; the file names none',
       nodes.length === 0
-        ? { ...PREMISE, option: '--patroni FILE' }
+        ? { ...PREMISE, guess: 'dcs-members', option: '--patroni FILE' }
         : { kind: 'assumed', affects: 'dcs', name: 'dcs', option: '--env-file FILE' },
     );
   const etcd = found[0]?.name.startsWith('etcd') === false ? [] : given;

@@ -1,5 +1,7 @@
 import { ASSUMED_VERSION, BIN_DIR_VERSION } from '../../../cluster/topology/changes.js';
 import { findPostgresqlMajor, findPatroniRelease } from '../../../core/packages.js';
+import { PROXY_NAMES } from '../../../cluster/components/router-models.js';
+import { isLocal, parseHost } from '../../../cluster/source/addresses.js';
 import { NODES_OPTION } from '../../../cluster/source/facts.js';
 import type { StackSource } from '../../from-stack.js';
 import type { HostFacts, NodeFacts } from '../../../cluster/source/host-facts.js';
@@ -94,7 +96,7 @@ export async function placeNodes({
   const members = new Members();
   const running = (cluster?.members ?? []).map(({ name, host = name, port }) => ({ name, host, port }));
   for (const member of running) members.add(member);
-  const files = assignNodes(launches, members);
+  const files = assignNodes(launches, members, listOtherHosts(source));
   const onHosts = new Map(
     [...files].flatMap(([node, file]) => {
       const facts = hosts?.nodes[nodes.indexOf(file)];
@@ -106,6 +108,7 @@ export async function placeNodes({
   ).map((machine) => ({
     ...machine,
     onHost: onHosts.get(machine.node),
+    otherHosts: listOtherHosts(source),
     launch: machine.file && launches.get(machine.file),
   }));
   const dynamic =
@@ -113,7 +116,12 @@ export async function placeNodes({
     parsed.patroni.shown?.values ??
     nodes.map(({ values }) => bootstrapConfig(values)).find(isTruthy);
   for (const machine of machines) Object.assign(machine, await readOtherFiles(machine, dynamic, findings));
-  const network = new Network(machines, parsed.haproxy.haproxy?.write.servers, parsed.virtualIp.addresses);
+  const network = new Network(
+    machines,
+    parsed.haproxy.haproxy?.write.servers,
+    parsed.virtualIp.addresses,
+    listOtherHosts(source, PROXY_NAMES),
+  );
   const dcs = takeDcs(nodes, parsed, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
   const releases = runningOf(readToldReleases(cluster), stated);
@@ -133,6 +141,19 @@ export async function placeNodes({
     packages,
     releases,
   };
+}
+
+/** Returns the names of the hosts that a repository has apart from its nodes; by default those of any program. */
+function listOtherHosts({ launches, hosts }: Source, programs?: readonly string[]): string[] {
+  const ofNodes = new Set(launches.flatMap(({ program, host }) => (program === 'patroni' ? [host?.name] : [])));
+  // A running host also has addresses that are not its alone, and a loose file may be that of any host.
+  if (hosts || ofNodes.has(undefined)) return [];
+  return launches
+    .flatMap(({ program, host }) =>
+      host && !ofNodes.has(host.name) && (programs?.includes(program) ?? true) ? [host.name, ...host.addresses] : [],
+    )
+    .flatMap((name) => parseHost(name) ?? [])
+    .filter((name) => !isLocal(name));
 }
 
 async function readOtherFiles(
@@ -274,7 +295,7 @@ function noteUnknown(
       'number of nodes',
       files > 1 ? 'one for each file' : 'three',
       isGuess
-        ? { kind: 'assumed', affects: 'promotion', name: 'node-count', option: THREE_NODES.option }
+        ? { kind: 'assumed', affects: 'promotion', name: 'node-count', guess: 'nodes', option: THREE_NODES.option }
         : { ...PREMISE, option: '--patroni FILE for each node' },
     );
   if (files > 0 && (files < members || isGuess))

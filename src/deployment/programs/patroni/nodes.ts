@@ -10,7 +10,11 @@ import { readTags } from '../../../cluster/components/patroni/tags.js';
 /**
  * The twin's node for each file. Adds the files' members, unless those of a running cluster are there already.
  */
-export function assignNodes(launches: ReadonlyMap<Section, Launch>, members: Members): Map<string, Section> {
+export function assignNodes(
+  launches: ReadonlyMap<Section, Launch>,
+  members: Members,
+  otherHosts: readonly string[] = [],
+): Map<string, Section> {
   const files = [...launches.keys()];
   const running = members.count;
   const nodes = new Map<string, Section>();
@@ -18,7 +22,7 @@ export function assignNodes(launches: ReadonlyMap<Section, Launch>, members: Mem
   for (const [index, file] of files.entries()) {
     const host = launches.get(file)?.host?.name;
     const fallback = host ?? (files.length > 1 ? `file ${index + 1}` : undefined);
-    const member = memberOf(file, running === 0 ? fallback : undefined, host);
+    const member = memberOf(file, running === 0 ? fallback : undefined, host, otherHosts);
     // Files with the same host are different members all the same.
     const find = (): string | null => (member ? members.find(member, new Set(nodes.keys())) : null);
     if (member && find() === null) members.add(member);
@@ -44,10 +48,16 @@ export function assignNodes(launches: ReadonlyMap<Section, Launch>, members: Mem
   return nodes;
 }
 
-function memberOf({ values }: Section, unnamed: string | undefined, ownHost?: string): KnownMember | undefined {
+function memberOf(
+  { values }: Section,
+  unnamed: string | undefined,
+  ownHost?: string,
+  otherHosts: readonly string[] = [],
+): KnownMember | undefined {
   const filledIn = (text = ''): string | undefined => (text === '' || placeholderIn(text) ? undefined : text);
   const address = filledIn(scalarText(valueAt(values, ['postgresql', 'connect_address'])));
-  const [, host, port] = /^\[?(.+?)\]?(?::(\d+))?$/.exec(address ?? '') ?? [];
+  const [, announced = '', announcedPort] = /^\[?(.+?)\]?(?::(\d+))?$/.exec(address ?? '') ?? [];
+  const [host, port] = announced === '' || otherHosts.includes(announced) ? [] : [announced, announcedPort];
   const name = filledIn(memberName(values)) ?? unnamed;
   return name === undefined
     ? undefined

@@ -62,6 +62,8 @@ export interface Upstream {
   port: number;
   /** The host of the HAProxy that the twin adds, in place of a balancer that no file describes. */
   balancer?: string;
+  /** It leads to a port of the user's HAProxy, whatever the number of that port. */
+  isToProxy?: true;
   fate?: Fate | undefined;
 }
 
@@ -156,7 +158,7 @@ function portsFor(
   // The twin then has its own HAProxy.
   if (!haproxy || haproxy.hasUnreadCheck)
     return { port: listener === haproxy?.write ? OUR_PROXY.port : OUR_PROXY.readPort };
-  return { port: plan?.ports.get(listener.front)?.get(written) ?? written };
+  return { port: plan?.ports.get(listener.front)?.get(written) ?? written, isToProxy: true };
 }
 
 const OUR_PROXY = { port: USUAL_PORTS.haproxy, readPort: USUAL_PORTS.haproxy + 1 };

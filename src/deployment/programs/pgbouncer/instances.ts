@@ -1,5 +1,7 @@
 import { decidedText } from '../../../cluster/source/addresses.js';
 import type { Facts } from '../../../cluster/source/facts.js';
+import { useOf } from '../../../cluster/components/haproxy/listeners.js';
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { keepOnRoute } from './on-route.js';
 import type { Hosts } from '../../hosts.js';
 import type { Assumption } from '../../../cluster/source/origin.js';
@@ -10,7 +12,16 @@ import { listOf } from '../../../cluster/components/patroni/node-config.js';
 import { findMistakes } from './validate.js';
 import { resolveListenHosts, resolveListenPort, resolveUpstream, type Site } from './addresses.js';
 import type { Entry, Pooler, PoolerConfig } from './config.js';
-import { entriesOfLoad, FOR_READS, guessHosts, hostAt, hostsWith, serversOf, type Surroundings } from './place.js';
+import {
+  entriesOfLoad,
+  FOR_READS,
+  guessHosts,
+  hostAt,
+  hostsWith,
+  listenerAt,
+  serversOf,
+  type Surroundings,
+} from './place.js';
 import { formatPlace, type PgbouncerSource } from './source.js';
 
 interface Context extends Surroundings, Pick<Facts, 'entry'> {
@@ -47,7 +58,7 @@ export function resolveInstances(sources: readonly PgbouncerSource[], context: C
   const all = placed.map(({ host, launch, isCopy, source, isBeside, owner }) => {
     const { value, origin } = host;
     const sockets = findSocketDirectories(value, context);
-    const isPlaced = origin.kind !== 'assumption';
+    const isPlaced = origin.kind === 'stated';
     const config = resolveConfig(
       { ...context, source, isBeside, owner, host: value, isPlaced, spareHost, commonPort, sockets },
       context,
@@ -64,17 +75,23 @@ export function resolveInstances(sources: readonly PgbouncerSource[], context: C
   return instances;
 }
 
-/** Leaves out a PgBouncer in front whose name says reads, if another one leads to a different port. */
+/** Leaves out a PgBouncer that leads to the port for reads, if another one leads to that for writes. */
 function takesWrites(source: PgbouncerSource, all: readonly PgbouncerSource[], context: Context): boolean {
-  const isNamedForReads = ({ launch }: PgbouncerSource): boolean =>
-    /(bouncer|pool).*[-_](ro|read|replica)/i.test(launch.host?.name ?? '');
-  const findPort = (one: PgbouncerSource): unknown => entriesOfLoad(one, context).write?.port;
-  if (!isNamedForReads(source) || serversOf(context).some(({ host }) => host === source.launch.host?.name)) return true;
-  if (all.every((one) => isNamedForReads(one) || findPort(one) === findPort(source))) return true;
+  const { haproxy, programs } = context;
+  const findUse = (one: PgbouncerSource): string | undefined => {
+    const { write } = entriesOfLoad(one, context);
+    if (!haproxy) return { [USUAL_PORTS.haproxy]: 'write', [USUAL_PORTS.haproxy + 1]: 'read' }[write?.port ?? 0];
+    const listener = write && listenerAt(write, context);
+    return listener && (listener === haproxy.write ? 'write' : useOf(listener));
+  };
+  if (findUse(source) !== 'read' || !all.some((one) => findUse(one) === 'write')) return true;
+  // A virtual IP sends the same clients to either host, so there the port is a mistake.
+  const isTwin = all.some((one) => findUse(one) === 'write' && one.listens.port === source.listens.port);
+  if (isTwin && hostsWith(programs, ...MOVERS).length > 1) return true;
   context.findings.changes.push({
     at: formatPlace(source, 1),
     was: 'a further PgBouncer',
-    why: 'left out: its name and its upstream port suggest that it takes only reads',
+    why: "left out: it leads to HAProxy's port for reads, which the load uses directly",
     kind: 'left-out',
     affects: 'way',
     name: 'pgbouncer-for-reads',
@@ -137,11 +154,12 @@ function placeSources(sources: readonly PgbouncerSource[], context: Context): Pl
   });
   const given = all.filter((one) => isFirstOnHost(one, all, findings));
   const model = given.find(({ isBeside }) => isBeside) ?? given[0];
+  const stated = model && hosts.listStated(model.launch);
   if (!model || context.isComplete) return given;
   const isUnread = (node: string): boolean => !network.machines.some((one) => one.node === node && one.onHost);
-  const wanted = model.launch.host ? nodes.filter((node) => model.isBeside && isUnread(node)) : model.hosts;
+  const wanted = stated ?? (model.launch.host ? nodes.filter((node) => model.isBeside && isUnread(node)) : model.hosts);
   const isTaken = (host: string): boolean => given.some((one) => one.host.value === host);
-  const copies = (model.isBeside || given.length === 1 ? wanted : [])
+  const copies = (stated || model.isBeside || given.length === 1 ? wanted : [])
     .filter((host) => !isTaken(host))
     .map((value): Placed => {
       const origin = {
@@ -150,14 +168,19 @@ function placeSources(sources: readonly PgbouncerSource[], context: Context): Pl
         assumed: 'like the first',
         option: '--pgbouncer FILE',
       } as const;
-      return { ...model, host: { value, origin }, isCopy: true, owner: model.host.value };
+      return {
+        ...model,
+        host: { value, origin: stated ? { kind: 'answer' } : origin },
+        isCopy: true,
+        owner: model.host.value,
+      };
     });
   const placed = [
     ...given.map((one) => (one === model && copies[0] ? { ...one, owner: one.host.value } : one)),
     ...copies,
   ];
   if (placed.some(({ host }) => host.origin.kind === 'assumption'))
-    findings.assume("PgBouncer's hosts", model.where, { kind: 'premise', option: '--ssh HOSTS' });
+    findings.assume("PgBouncer's hosts", model.where, { kind: 'premise', guess: 'pgbouncer', option: '--ssh HOSTS' });
   return model.launch.host
     ? placed
     : placed.toSorted((a, b) => wanted.indexOf(a.host.value) - wanted.indexOf(b.host.value));

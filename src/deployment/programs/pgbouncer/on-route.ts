@@ -7,8 +7,6 @@ import { serversOf, type Surroundings } from './place.js';
 import { shownPath } from '../../../core/shown-path.js';
 import { locateStatement, type PgbouncerSource } from './source.js';
 
-export const CLIENT_PORT = 'client-port';
-
 interface Context extends Surroundings, Pick<Facts, 'entry'> {
   findings: Findings;
 }
@@ -23,7 +21,7 @@ export function keepOnRoute(all: readonly Given[], context: Context): Given[] {
   if (!haproxy || servers?.some(({ reaches }) => reaches === 'pooler' || reaches === 'closed')) return [...all];
   // Then the applications use those of the nodes, of which one leads to another node.
   if (entry === 'pgbouncer' && all.every(({ host }) => host.value.startsWith('patroni'))) return [...all];
-  const apart = entry === 'pgbouncer' ? [] : all.filter(bypassesProxy);
+  const apart = entry === 'pgbouncer' ? [] : all.filter((one) => (entry ? !one.config.isBeside : bypassesProxy(one)));
   for (const one of apart) {
     const at = locateEntry(one);
     const ports = `HAProxy's port ${haproxy.write.port}, and not to PgBouncer's port ${one.source.listens.port}`;
@@ -37,7 +35,8 @@ export function keepOnRoute(all: readonly Given[], context: Context): Given[] {
             why,
             kind: 'assumed',
             affects: 'way',
-            name: CLIENT_PORT,
+            name: 'client-port',
+            guess: 'entry',
             option: ENTRY_OPTION,
           },
     );
@@ -66,8 +65,8 @@ function locateEntry(pooler: Pooler): string {
 
 /** An entry with a port at which nothing listens is a mistake, and no route of its own. */
 function bypassesProxy(pooler: Pooler): boolean {
-  const { hosts = [], port } = findWriteEntry(pooler) ?? {};
-  const isToNode = port === USUAL_PORTS.postgres || port === USUAL_PORTS.pgbouncer;
+  const { hosts = [], port, isToProxy } = findWriteEntry(pooler) ?? {};
+  const isToNode = !isToProxy && (port === USUAL_PORTS.postgres || port === USUAL_PORTS.pgbouncer);
   return !pooler.config.isBeside && isToNode && !hosts.some((host) => hostOfStandIn(host)?.startsWith('vip'));
 }
 

@@ -122,6 +122,7 @@ function printValue(statement: Statement, name: string, written: string, context
     throw new UsageError(`${at}: expected a value for the placeholder, got ${placeholder}`, {
       code: 'IMPORT_PGBOUNCER',
       hint: 'Give variables with --env-file FILE, or import the file that PgBouncer runs with.',
+      advises: ['--env-file'],
     });
   }
   const isNewer =

@@ -35,7 +35,8 @@ function placeVipManagers(all: readonly ParsedVipManager[], context: VipContext)
     guess: (_one, taken) => hosts.nodes.find((node) => !taken.includes(node)) ?? '',
   });
   for (const { host, entries } of placed) {
-    if (host.origin.kind === 'assumption') findings.assume('hosts of vip-manager', IN_ORDER, { kind: 'premise' });
+    if (host.origin.kind === 'assumption')
+      findings.assume('hosts of vip-manager', IN_ORDER, { kind: 'premise', guess: 'vip-manager' });
     if (host.value === '' && entries[0])
       note(findings, entries[0], { was: 'vip-manager', why: 'left out: each node has another file', kind: 'left-out' });
   }

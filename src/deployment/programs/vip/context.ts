@@ -10,7 +10,7 @@ import type { Findings } from '../../../cluster/source/section.js';
 import type { Launch, Source } from '../../../cluster/source/source.js';
 import { HARMLESS_KINDS, type Change } from '../../../cluster/topology/changes.js';
 import type { EtcdMember } from '../../../cluster/topology/programs/etcd/member.js';
-import type { Program } from '../../../cluster/topology/programs/program.js';
+import { MOVERS, type Program } from '../../../cluster/topology/programs/program.js';
 import { placeKey } from '../../../cluster/topology/programs/stand-ins.js';
 import type { TlsPart } from '../../../cluster/components/tls.js';
 
@@ -66,6 +66,9 @@ export function addCopies<Item extends Omit<Placed, 'owner'>>(
 ): Placed<Item>[] {
   const own = given.map((one) => ({ ...one, owner: one.host.value }));
   const last = own.at(-1);
+  const stated = last && hosts.listStated(last.launch)?.filter((value) => !own.some(({ owner }) => owner === value));
+  if (stated)
+    return [...own, ...stated.map((value) => ({ ...last, host: { value, origin: { kind: 'answer' as const } } }))];
   if (!last || others.length === 0) return own;
   const { program: name } = last.launch;
   const [subject, option] = [`the other hosts' ${name}`, `--${name} FILE`];
@@ -78,7 +81,11 @@ export function addCopies<Item extends Omit<Placed, 'owner'>>(
   // A node without any file is a copy as a whole, which is a premise of the audit already.
   const isPremise = others.every((host) => hosts.nodes.includes(host) && !hosts.network.machine(host).file);
   const typed = { kind: 'assumed', affects: 'way', name: `${name}-copies`, option } as const;
-  findings.assume(subject, assumed, isPremise ? { kind: 'premise', option: `${option} for each host` } : typed);
+  const guess = MOVERS.find((program) => program === name);
+  findings.assume(subject, assumed, {
+    ...(isPremise ? { kind: 'premise', option: `${option} for each host` } : typed),
+    guess,
+  });
   const origin = { kind: 'assumption', subject, assumed, option } as const;
   return [...own, ...others.map((value) => ({ ...last, host: { value, origin } }))];
 }

@@ -117,6 +117,7 @@ export function resolveVirtualIp(loading: Loaded): VirtualIpDeployment {
   if (!hasPath && context.poolerPort === undefined)
     findings.assume('client route', "libpq's list of all nodes, since no file of a proxy or a virtual IP was given", {
       kind: 'premise',
+      guess: 'route',
       option: '--haproxy FILE',
     });
   return {

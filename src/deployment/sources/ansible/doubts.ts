@@ -25,6 +25,8 @@ export function describeGap({ cause, name, at, text = '', error, hidesMore }: Ga
     affects,
     name,
     ...(option && { option }),
+    // A role that is applied beside the project's own templates does not rewrite their lines.
+    ...(cause === 'role' && { onlyAdds: true }),
     ...(cause === 'proxy' && { option: DRILL_OPTION }),
     ...(error && { was: `an expression that fails with "${error}"`, why: 'Ansible would stop here' }),
     ...((cause === 'command' || cause === 'edit') && { changesSettings: true }),

@@ -99,6 +99,7 @@ function chooseProjects(rendering: Rendering, folders: readonly string[], wanted
       {
         ...INVALID,
         hint: '`ansible-playbook --syntax-check` gives the reason. To read others, name a playbook after the folder, or give --inventory.',
+        advises: ['--inventory'],
       },
     );
   const all = plans.flatMap((plan) =>
@@ -106,6 +107,7 @@ function chooseProjects(rendering: Rendering, folders: readonly string[], wanted
       name,
       tool: 'ansible' as const,
       choice: formatChoice(plan, ...(length > 1 ? ['--cluster', name] : [])),
+      choiceOptions: [...(plan.inventory.length > 0 ? ['--inventory'] : []), ...(length > 1 ? ['--cluster'] : [])],
       deployed,
       used: [...plan.playbooks, ...plan.inventory, ...used],
     })),
@@ -115,13 +117,14 @@ function chooseProjects(rendering: Rendering, folders: readonly string[], wanted
   if (chosen.length === 0)
     throw new UsageError(
       `expected --cluster ${[...new Set(all.map(({ name }) => name))].join(' or ')}, got ${wanted}`,
-      INVALID,
+      { ...INVALID, advises: ['--cluster'] },
     );
   return [...new Map(chosen.map((project) => [JSON.stringify(project.deployed), project])).values()];
 }
 
 function explainNoCluster({ plans, inventories }: Rendering): UsageError {
-  const refuse = (message: string, hint: string): UsageError => new UsageError(message, { ...INVALID, hint });
+  const refuse = (message: string, hint: string, lacksInventory = false): UsageError =>
+    new UsageError(message, { ...INVALID, hint, advises: lacksInventory ? ['--inventory', '--ssh'] : ['--ssh'] });
   const plan = plans.find(({ result }) => result) ?? plans[0];
   if (!plan)
     return refuse(
@@ -132,7 +135,7 @@ function explainNoCluster({ plans, inventories }: Rendering): UsageError {
   const subject = [...playbooks, ...roles].join(', ');
   const example = inventories.find((path) => !inventory.includes(path));
   const giveInventory = `Give an INI or YAML inventory with --inventory FILE${example ? `, like ${example}` : ''}, or ${FROM_HOSTS} Inventory scripts and plugins are not run.`;
-  if (!result) return refuse(`expected an Ansible inventory for ${subject}, got none`, giveInventory);
+  if (!result) return refuse(`expected an Ansible inventory for ${subject}, got none`, giveInventory, true);
   const [gap] = findClusters(result).gaps;
   const message = `expected ${subject} to give a host of ${inventory.join(', ')} a configuration of Patroni, got none`;
   const reasons = [
@@ -140,5 +143,6 @@ function explainNoCluster({ plans, inventories }: Rendering): UsageError {
     ...(result.unmatched.length > 0 ? [`no host matches ${[...new Set(result.unmatched)].join(', ')}`] : []),
   ];
   const otherwise = `Name another playbook after the folder, or ${FROM_HOSTS}`;
-  return refuse([message, ...reasons].join('\n    '), result.unmatched.length > 0 ? giveInventory : otherwise);
+  const isUnmatched = result.unmatched.length > 0;
+  return refuse([message, ...reasons].join('\n    '), isUnmatched ? giveInventory : otherwise, isUnmatched);
 }

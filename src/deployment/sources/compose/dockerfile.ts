@@ -28,7 +28,7 @@ const createImage = (base: string): Image => ({ base, folder: '/', env: [], copi
 /** Reads the Dockerfile of a service, if it has one. Nothing is built. */
 export async function readImage({ context, boundary, config, inlineDockerfile }: Service): Promise<Image> {
   const { build, image: name = '' } = config;
-  const path = inlineDockerfile?.path ?? join(context ?? '', build?.dockerfile ?? 'Dockerfile');
+  const path = inlineDockerfile?.path ?? findDockerfile(context ?? '', build?.dockerfile);
   let image = createImage(name);
   if (context === undefined || !isFile(path)) return image;
   if (boundary.excludes(path)) return { ...image, isWithheld: true };
@@ -66,6 +66,13 @@ export async function readImage({ context, boundary, config, inlineDockerfile }:
       image.copies.push(...listCopies(words, context, image.folder, boundary));
   }
   return stages.get(build?.target ?? '') ?? image;
+}
+
+/** `name` is what `docker compose config` reports. In place of a missing Dockerfile, the builder takes `dockerfile`. */
+export function findDockerfile(context: string, name = 'Dockerfile'): string {
+  const path = join(context, name);
+  const other = join(dirname(path), 'dockerfile');
+  return basename(path) === 'Dockerfile' && !isFile(path) && isFile(other) ? other : path;
 }
 
 function splitInstructions({ path, line, text: file }: FileLine): (FileLine & { keyword: string })[] {

@@ -1,3 +1,4 @@
+import { findDockerfile } from './dockerfile.js';
 import { basename, dirname, join } from 'node:path';
 import { withoutComments } from '../../file-forms.js';
 import type { DeploymentTool, Repository } from '../folder/deployment-tool.js';
@@ -46,7 +47,7 @@ function showsPatroni(path: string, seen: Set<string>): boolean {
   const names = [...new Set(text.match(/[\w./-]+/g))].map((word) => join(dirname(path), word));
   return (
     /patroni|spilo/i.test(dropSharedNames(text)) ||
-    names.some((one) => showsPatroni(one, seen) || showsPatroni(join(one, 'Dockerfile'), seen))
+    names.some((one) => showsPatroni(one, seen) || showsPatroni(findDockerfile(one), seen))
   );
 }
 

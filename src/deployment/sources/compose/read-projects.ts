@@ -17,7 +17,7 @@ import { readServices, type Service } from './read-services.js';
 import { getChild, parseTree, type Tree } from './yaml-tree.js';
 
 type Choice = Cluster &
-  Pick<Project, 'choice'> & {
+  Pick<Project, 'choice' | 'choiceOptions'> & {
     /** Reads its project with one more Compose file on top. */
     readMerged: (path: string) => Promise<Cluster[]>;
     /** The cluster as that reading has it, without the differences that were added later. */
@@ -80,6 +80,7 @@ export async function readProjects(
           ],
           asRead: one,
           readMerged: (path) => readAgain([...paths, path], envFile),
+          choiceOptions: clusters.length > 1 ? ['--cluster'] : [],
           choice: [...paths, ...(clusters.length > 1 ? ['--cluster', one.scope] : [])].map(shellQuoted).join(' '),
         });
     } catch (error) {
@@ -95,6 +96,7 @@ export async function readProjects(
     projects.push({
       tool: 'compose',
       choice: one.choice,
+      choiceOptions: one.choiceOptions,
       place: findPlace(one),
       used: [
         ...one.used,

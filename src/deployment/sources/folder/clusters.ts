@@ -65,7 +65,11 @@ export function oneCluster(all: readonly Node[], scope: string | undefined, give
   if (scope !== undefined && nodes.length === 0) {
     const scopes = [...new Set(all.map(scopeOf))].filter(Boolean).join(', ');
     const hint = scopes === '' ? 'No file names its scope.' : `There are: ${scopes}.`;
-    throw new UsageError(`expected --cluster with the scope of a patroni.yml, got ${scope}`, { ...AMBIGUOUS, hint });
+    throw new UsageError(`expected --cluster with the scope of a patroni.yml, got ${scope}`, {
+      ...AMBIGUOUS,
+      hint,
+      advises: ['--cluster'],
+    });
   }
   const byScope = groupedBy(
     nodes.filter((node) => scopeOf(node) !== ''),
@@ -81,7 +85,7 @@ export function oneCluster(all: readonly Node[], scope: string | undefined, give
     strangers > 0
       ? [...byScope.keys()].map((name) => [...given.roots, '--cluster', name])
       : [...byFolder.keys()].map((folder) => chooseFolder(folder, [...byFolder.keys()], given));
-  throw severalClusters(choices);
+  throw severalClusters(choices, strangers > 0 ? ['--cluster', '--patroni'] : ['--patroni']);
 }
 
 /** How often a folder has a node that an earlier one has too. Files without a name are one node's if they differ. */
@@ -100,7 +104,7 @@ function chooseFolder(folder: string, all: readonly string[], { paths }: Given):
   return paths.filter((path) => isBelow(path, folder) && !inner.some((other) => isBelow(path, other)));
 }
 
-function severalClusters(choices: readonly (readonly string[])[]): UsageError {
+function severalClusters(choices: readonly (readonly string[])[], advises: readonly string[]): UsageError {
   const rows = choices.map((words) => `  ${words.map(shellQuoted).join(' ')}`);
   const more = rows.length > MOST_LISTED ? [`  and ${rows.length - MOST_LISTED} more`] : [];
   const hint = [
@@ -112,7 +116,7 @@ function severalClusters(choices: readonly (readonly string[])[]): UsageError {
     ...rows.slice(0, MOST_LISTED),
     ...more,
   ];
-  return new UsageError(lines.join('\n  '), { code: 'TWO_CLUSTERS', hint });
+  return new UsageError(lines.join('\n  '), { code: 'TWO_CLUSTERS', hint, advises });
 }
 
 function literal(values: readonly (string | undefined)[]): string | undefined {

@@ -32,6 +32,8 @@ export interface Project {
   tool: 'compose' | 'ansible';
   /** The arguments that choose this project among several: its Compose file, or `. --inventory prod`. */
   choice: string;
+  /** The options in `choice`. */
+  choiceOptions: readonly string[];
   deployed: NonNullable<Sources['deployed']> & {
     /** The launches of nodes whose configuration is not in the repository, and the error unless files are named. */
     unconfigured?: { nodes: readonly Launch[]; error: UsageError } | undefined;

@@ -47,5 +47,6 @@ export function chooseDynamicConfig(
   throw new UsageError(`${other.path}:1:1: expected a copy of ${first.path}, got other settings`, {
     ...AMBIGUOUS,
     hint: 'Choose the one that is in force: add --show-config FILE.',
+    advises: ['--show-config'],
   });
 }

@@ -67,6 +67,7 @@ export function orderEnvFiles(
       throw new UsageError(`${file.path}:${entry.line}:1: ${message}`, {
         ...AMBIGUOUS,
         hint: 'Choose the file that is in force: add --env-file FILE.',
+        advises: ['--env-file'],
       });
     }
   }

@@ -3,7 +3,7 @@ import { PROGRAM_KINDS } from '../../registry.js';
 import { classifyFile } from '../../../cluster/components/patroni/source/node-section.js';
 import type { Launch } from '../../../cluster/source/source.js';
 import type { Change } from '../../../cluster/topology/changes.js';
-import { EnvironmentError, UsageError } from '../../../core/errors.js';
+import { EnvironmentError, UsageError, type Advice } from '../../../core/errors.js';
 import type { Sources } from '../import-stack.js';
 import type { Project, Repository, DeploymentTool } from './deployment-tool.js';
 import {
@@ -243,7 +243,7 @@ function hidesCluster({ doubts }: LeftFile): boolean {
 function describeNothing(
   paths: readonly string[],
   all: readonly LeftFile[],
-  hints: ReadonlyMap<string, string>,
+  hints: ReadonlyMap<string, Advice>,
 ): UsageError {
   const rank = (file: LeftFile): number =>
     hidesCluster(file) ? 0 : hints.has(file.path) && !file.path.includes('.service') ? 1 : 2;
@@ -255,7 +255,7 @@ function describeNothing(
   const fromHosts = 'Give the patroni.yml of each node as it runs, or read the hosts with --ssh HOSTS.';
   return new UsageError([message, ...shown, ...more].join('\n  '), {
     code: 'NOTHING_TO_IMPORT',
-    hint: hints.get(first?.path ?? '') ?? fromHosts,
+    ...(hints.get(first?.path ?? '') ?? { hint: fromHosts, advises: ['--ssh'] }),
   });
 }
 
@@ -277,6 +277,7 @@ async function findProject(repository: Repository): Promise<Project | undefined>
   throw new UsageError([...lines, ...projects.map(({ choice }) => `  ${choice}`)].join('\n  '), {
     code: 'TWO_CLUSTERS',
     hint: 'Give one of these lines in place of the folder.',
+    advises: [...new Set(projects.flatMap(({ choiceOptions }) => choiceOptions))],
   });
 }
 

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { groupHaproxyFiles, servesDatabase } from '../../programs/haproxy/collect.js';
 import { openLocalFiles } from '../../../cluster/source/file-system.js';
-import { PATRONI_FILE, renderingHint } from '../../../cluster/source/foreign-files.js';
+import { PATRONI_FILE, adviseOnTemplate } from '../../../cluster/source/foreign-files.js';
 import { refuseStatements } from '../../../cluster/source/placeholders.js';
 import type { Launch } from '../../../cluster/source/source.js';
 import { nearestTo } from '../../../core/nearest-path.js';
@@ -94,7 +94,7 @@ export class LooseChoice {
     const whole = await readWhole(withoutDrafts(own, takesDrafts ? 'drafts' : 'named', this.leave));
     // An audit without the nodes' files would look sound.
     for (const { text, path } of takesDrafts && whole.length === 0 ? own : [])
-      refuseStatements(text, path, 'IMPORT_PATRONI', renderingHint(text, PATRONI_FILE));
+      refuseStatements(text, path, 'IMPORT_PATRONI', adviseOnTemplate(text, PATRONI_FILE));
     const parts = all.filter(({ kind, draft }) => kind === 'part' && draft === undefined);
     const found = nodesOf(whole, parts, this.leave);
     const { paths: roots = [] } = this.options;

@@ -37,7 +37,11 @@ export async function offerNodeFiles(
           format(['FILE']),
         ];
   const steps = choices.length > 0 ? [...offer, ...scripts] : [...scripts, ...offer];
-  return new UsageError(error.message, { code: error.code, hint: [...steps, error.hint].join('\n') });
+  return new UsageError(error.message, {
+    code: error.code,
+    hint: [...steps, error.hint].join('\n'),
+    advises: error.advises,
+  });
 }
 
 /** Returns the sets of files with which every node has a configuration: one file for all, or one for each. */

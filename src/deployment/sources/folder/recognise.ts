@@ -1,3 +1,4 @@
+import type { Advice } from '../../../core/errors.js';
 import { extname } from 'node:path';
 import { NODE_KEYS, isDynamicConfigFile } from '../../programs/patroni/detect.js';
 import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
@@ -56,8 +57,8 @@ const NOT_READ = /^zoo\.cfg$|^consul.*\.(hcl|json)$/;
 export type Recognition =
   /** `part`: YAML that may be one of the files in Patroni's configuration directory. `unit`: Patroni's. */
   | { kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' | 'proxyUnit' | 'postgresConf' }
-  /** It may belong to a cluster. `hint` says how to get the files that it stands for. */
-  | { why: string; hint?: string | undefined; doubt?: Doubt | undefined }
+  /** It may belong to a cluster. `advice` says how to get the files that it stands for. */
+  | { why: string; advice?: Advice | undefined; doubt?: Doubt | undefined }
   | undefined;
 
 /** `name` is that of the file, without an ending such as .j2 or .bak. */
@@ -91,7 +92,11 @@ export function recognise(name: string, text: string): Recognition {
     const option = foreign.runsIn === 'pods' ? '--kube NAMESPACE/CLUSTER' : '--ssh HOSTS';
     const sign = foreign.runsIn ? STARTS_PATRONI : /^Environment=.*PATRONI_|^[ \t]+restapi:/m;
     const overrules = isOfOperator || sign.test(withoutComments(text));
-    return { why: foreign.kind, hint: foreign.hint, doubt: overrules ? { affects: 'cluster', option } : undefined };
+    return {
+      why: foreign.kind,
+      advice: { hint: foreign.hint, advises: foreign.advises ?? [] },
+      doubt: overrules ? { affects: 'cluster', option } : undefined,
+    };
   }
   const manager = MANAGERS[extname(name)];
   if (manager && /patroni(::|[\w-]*\.ya?ml|['"]?\]?\[)|(class|include|service|package)\W+patroni/.test(text))

@@ -1,3 +1,4 @@
+import type { Advice } from '../../../core/errors.js';
 import { basename } from 'node:path';
 import { EnvironmentError } from '../../../core/errors.js';
 import type { Repository } from './deployment-tool.js';
@@ -22,7 +23,7 @@ export interface Survey {
   paths: string[];
   files: Repository['files'][number][];
   /** How to get the real files, by the path of a file that stands for them. */
-  hints: Map<string, string>;
+  hints: Map<string, Advice>;
 }
 
 const OUR_NAME = /^(patroni[\w-]*\.ya?ml|haproxy\.cfg|pgbouncer\.ini|keepalived\.conf)$/;
@@ -61,7 +62,7 @@ export function survey(paths: readonly string[], leave: Leave): Survey {
     else if ('why' in what) {
       const isExample = what.doubt?.affects === 'way' && draftOf({ ...entry, text }) === 'an example';
       leave(entry, what.why, isExample ? undefined : what.doubt);
-      if (what.hint !== undefined) found.hints.set(path, what.hint);
+      if (what.advice) found.hints.set(path, what.advice);
     } else if (hasUsualName(name)) unknown.push(path);
   }
   const { candidates } = found;

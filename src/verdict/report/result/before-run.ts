@@ -1,6 +1,7 @@
+import { plural } from '../../../core/units.js';
 import type { FixAdvice } from '../../../scenario/file/files-say.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
-import { listQuestions } from '../../explain/open-points.js';
+import { dropRepeats, listQuestions } from '../../explain/open-points.js';
 import { splitMistake } from '../../explain/explain-cause.js';
 import type { Row } from '../document/model.js';
 import { toLines, type Screen } from '../document/terminal.js';
@@ -13,6 +14,8 @@ export interface Foregone {
   verdict: 'fail' | 'likely-fail' | 'inconclusive';
   fixes: FixAdvice[];
   rows: (context: ResultContext) => Row[];
+  /** How many questions a pass needs answers to. */
+  questionCount: number;
 }
 
 const HEADLINES: Readonly<Record<Foregone['verdict'], string>> = {
@@ -26,16 +29,17 @@ export function findForegone(scenario: Scenario): Foregone | undefined {
   const { warnings = [], doubts = [] } = scenario.filesSay ?? {};
   const missing = warnings.filter(({ rulesOut, isLikelyMiss, isForecast }) => rulesOut ?? isLikelyMiss ?? isForecast);
   const causes = missing.map((warning) => splitMistake(warning, scenario));
-  const open = doubts
-    .filter(({ affects, addsMs }) => affects.length > 0 && addsMs === undefined)
-    .flatMap(listQuestions);
+  const open = dropRepeats(
+    doubts.filter(({ affects, addsMs }) => affects.length > 0 && addsMs === undefined).flatMap(listQuestions),
+  );
   if (causes.length + open.length === 0) return undefined;
   const fails = missing.some(({ rulesOut }) => rulesOut);
-  const [questions, later] = fails ? [[], open] : [open, []];
+  const [questions, later] = missing.length > 0 ? [[], open] : [open, []];
   const fixes = causes.flatMap((cause) => cause.fixes ?? []);
   return {
     verdict: fails ? 'fail' : missing.length > 0 ? 'likely-fail' : 'inconclusive',
     fixes,
+    questionCount: open.length,
     rows: (context) => [
       ...causes.flatMap(listMistakeRows),
       ...questions.flatMap(listQuestionRows),
@@ -46,17 +50,21 @@ export function findForegone(scenario: Scenario): Foregone | undefined {
 }
 
 /**
- * Draws it with the lines of a result. `names` are the scenarios that it holds for. `isBrief` leaves the advice to the
- * result that follows.
+ * Draws it with the lines of a result. `names` are the scenarios that it holds for. `isBrief` leaves the advice and the
+ * questions to the result that follows.
  */
 export function formatForegone(
-  { verdict, rows }: Foregone,
+  { verdict, rows, questionCount }: Foregone,
   names: string,
   { isBrief, ...context }: ResultContext & { isBrief?: boolean | undefined },
   screen: Screen,
 ): string {
-  const shown = rows(context).filter(([name]) => !isBrief || name === 'Cause' || name === 'Question');
-  const lines = toLines([{ text: `${names} ${HEADLINES[verdict]}:`, style: 'strong' }, { rows: shown }], {
+  const shown = rows(context).filter(([name]) => !isBrief || name === 'Cause');
+  const isCounted = isBrief && verdict === 'inconclusive';
+  const headline = isCounted
+    ? `cannot pass until you have answered ${plural(questionCount, 'question')}.`
+    : `${HEADLINES[verdict]}:`;
+  const lines = toLines([{ text: `${names} ${headline}`, style: 'strong' }, { rows: shown }], {
     ...screen,
     unbroken: [],
   });

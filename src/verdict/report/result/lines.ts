@@ -32,9 +32,10 @@ export function onScreen(blocks: Block): Block {
   return { only: ['terminal'], blocks };
 }
 
-/** A line or a path, which is never broken, so that it can be copied. */
+/** Lines or a path, which are never broken, so that they can be copied. */
 export function copyable(text: string): Block {
-  return [onScreen({ code: [text] }), inReport({ text, style: 'code' })];
+  const lines = text.split('\n');
+  return lines.length > 1 ? { code: lines } : [onScreen({ code: lines }), inReport({ text, style: 'code' })];
 }
 
 /** A command. On a narrow screen it is broken with backslashes before an option, so it can still be pasted. */

@@ -3,7 +3,7 @@ import { parsePyYaml } from '../pyyaml.js';
 import { scalarText, sectionOf } from '../values.js';
 import { UsageError } from '../../../../core/errors.js';
 import { variablesOf, type EnvEntry } from '../../../source/env-file.js';
-import { PATRONI_FILE, refuseForeignFile, renderingHint } from '../../../source/foreign-files.js';
+import { PATRONI_FILE, refuseForeignFile, adviseOnTemplate } from '../../../source/foreign-files.js';
 import { locateLine, type SourceFile } from '../../../source/source.js';
 import { fillIn, maskPlaceholders, refuseStatements, unmask } from '../../../source/placeholders.js';
 import { Section, type Findings, type Place } from '../../../source/section.js';
@@ -113,9 +113,13 @@ export function parse(file: SourceFile | Text, env: readonly EnvEntry[]): Return
 
 function parseFilled({ path, text, renderedBy }: SourceFile, filled: string) {
   refuseForeignFile(text, path, PATRONI_FILE, INVALID.code);
-  refuseStatements(text, path, INVALID.code, renderingHint(text, PATRONI_FILE));
+  refuseStatements(text, path, INVALID.code, adviseOnTemplate(text, PATRONI_FILE));
   const trap = findTrap(filled, TRAPS);
-  if (trap) throw new UsageError(`${path}:${trap.line}:${trap.column}: ${trap.message}`, INVALID);
+  if (trap)
+    throw new UsageError(`${path}:${trap.line}:${trap.column}: ${trap.message}`, {
+      ...INVALID,
+      advises: TRAPS.some(([, message]) => message === trap.message) ? ['--env-file'] : [],
+    });
   const parsed = parsePyYaml(path, maskPlaceholders(renderedBy ? filled.replaceAll(UNKNOWN_LINE, '') : filled));
   return { ...parsed, values: sectionOf(unmask(parsed.value)) };
 }

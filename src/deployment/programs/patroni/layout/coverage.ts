@@ -6,6 +6,12 @@ import type { Network } from '../../../network.js';
 /** A source takes an address from 198.18.0.0/15 where it does not know the host's own. */
 export const INVENTED = /^198\.1[89]\./;
 
+/** Returns the address at which Ansible reaches a node's host, if the host may have another one of its own. */
+export function findInventoryAddress({ launch, onHost, addresses }: Machine): string | undefined {
+  if (onHost || !launch?.host || !addresses.some((one) => INVENTED.test(one))) return undefined;
+  return launch.host.addresses.find((one) => isIP(one) !== 0 && !INVENTED.test(one));
+}
+
 /** The stand-ins that an entry surely matches, and those for which the files do not decide it. */
 export interface Coverage<T = string> {
   sure: T[];
@@ -43,7 +49,9 @@ function isInSubnet(machine: Machine, subnet: Subnet, written: string, network: 
     !INVENTED.test(base) &&
     machine.launch?.host &&
     !machine.onHost &&
-    addresses.some((one) => INVENTED.test(one))
+    addresses.some((one) => INVENTED.test(one)) &&
+    // A line for the inventory's address of another node shows that the nodes use those addresses.
+    !network.machines.some((one) => subnet.has(findInventoryAddress(one) ?? LOOPBACK))
   )
     return undefined;
   if (subnet.size === 'all') return addresses.length === 0 && (isIP(base) === 4 || undefined);

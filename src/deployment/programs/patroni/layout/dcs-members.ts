@@ -9,6 +9,7 @@ import { placeholderIn } from '../../../../cluster/source/placeholders.js';
 import type { Findings, Place } from '../../../../cluster/source/section.js';
 import { isLocal, isSameHost, LOOPBACK, parseEndpoints, type Endpoint } from '../../../../cluster/source/addresses.js';
 import type { Machine } from '../../../machines.js';
+import type { StatedHosts } from '../../../stated-hosts.js';
 import type { Network } from '../../../network.js';
 import { PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
 
@@ -45,15 +46,26 @@ export interface DcsMembers {
   beside: [string, string][];
 }
 
+/** What is known of the members beside the files of Patroni and etcd. */
+interface Evidence {
+  /** As the DCS itself or a project lists them. */
+  real: readonly Endpoint[] | undefined;
+  /** The names and addresses of those whose machine is known. */
+  pinned: readonly string[];
+  /** Whether a source that lists all hosts has one at this address. */
+  isOwnHost: (address: string) => boolean;
+  statedHosts: StatedHosts | undefined;
+}
+
 export const USUAL_SIZE = 3;
 const RAFT = 'partner_addrs';
 
-/** The members of the DCS, where they run, and which of them each node lists. `pinned`: those whose machine is known. */
+/** The members of the DCS, where they run, and which of them each node lists. */
 export function takeDcsMembers(
   network: Network,
   declared: DeclaredDcs | undefined,
   findings: Findings,
-  { real, pinned }: { real: readonly Endpoint[] | undefined; pinned: readonly string[] },
+  { real, pinned, isOwnHost, statedHosts }: Evidence,
 ): DcsMembers {
   const { standIns } = network;
   const listings = listingsOf(network);
@@ -66,7 +78,10 @@ export function takeDcsMembers(
     found.length >= USUAL_SIZE ||
     (network.isTrial && found[0]?.host === LOOPBACK);
   const count = isDeclared ? found.length : Math.max(longest, found.length);
-  const size = isDeclared || isWhole ? Math.min(count, MOST_NODES) : undefined;
+  const members = found.slice(0, MOST_NODES);
+  if (listings[0]?.key === RAFT) placeRaft(members, listings, network);
+  const stated = statedHosts?.placeMembers(members.map(({ host, beside }) => ({ host, node: beside?.node })));
+  const size = isDeclared || (isWhole && !stated) ? Math.min(count, MOST_NODES) : stated?.length;
   if (count > MOST_NODES)
     findings.assume('members of the DCS', `${MOST_NODES} of ${count}, the maximum for a stack`, {
       kind: 'equivalent',
@@ -74,23 +89,28 @@ export function takeDcsMembers(
     });
   const [name] = network.machines.flatMap((one) => dcsName(one) ?? []);
   const hint = name?.startsWith('etcd') && { option: '--etcd FILE' };
-  if (!isDeclared && longest < 2 && name !== undefined)
-    findings.assume('members of the DCS', `${size ?? USUAL_SIZE}`, { ...PREMISE, ...hint });
-  const members = found.slice(0, MOST_NODES);
+  if (!isDeclared && longest < 2 && name !== undefined) {
+    // Where each of three nodes lists a member of its own, the lists tell them all.
+    const isCopied =
+      found[0]?.host !== LOOPBACK && found.some(({ host, beside }) => host === LOOPBACK && !beside?.file);
+    const guess = found.length < USUAL_SIZE || isCopied ? 'dcs-members' : undefined;
+    if (!stated)
+      findings.assume('members of the DCS', `${size ?? USUAL_SIZE}`, { ...PREMISE, ...hint, ...(guess && { guess }) });
+  }
   const place = declared?.place ?? listings[0]?.place;
   if (place) for (const setting of ['dcsNodes', 'sharedHosts']) standIns.locate(setting, place);
   for (const [index, { host }] of members.entries()) standIns.names[`dcs${index + 1}`] = host;
-  if (listings[0]?.key === RAFT) placeRaft(members, listings, network);
+  for (const [index, host] of stated?.entries() ?? [])
+    if (host !== undefined) standIns.names[`dcs${index + 1}`] ??= host;
   const isPinned = network.machines.every(({ launch }) => launch?.host?.machine);
   const unplaced = members.filter(
-    ({ host, beside }) => !beside && !(isPinned && pinned.some((one) => isSameHost(one, host))),
+    ({ host, beside }) => !beside && !isOwnHost(host) && !(isPinned && pinned.some((one) => isSameHost(one, host))),
   );
   if (unplaced.some(({ host }) => isIP(host) === 0 || !network.machines.every(hasIp)))
-    findings.assume(
-      'hosts of the DCS',
-      'its own, where a member has neither the address nor the name of a node',
-      PREMISE,
-    );
+    findings.assume('hosts of the DCS', 'its own, where a member has neither the address nor the name of a node', {
+      ...PREMISE,
+      guess: 'dcs-hosts',
+    });
   const listed = new Map<string, Address[]>();
   for (const listing of listings.filter(({ key }) => key !== RAFT)) {
     const addresses = addressesOf(listing, members, network);
@@ -98,9 +118,12 @@ export function takeDcsMembers(
     if (addresses) listed.set(listing.machine.node, addresses);
     else findings.assume('addresses of the DCS', 'they lead to all of its members', PREMISE);
   }
-  const beside = members.flatMap((one, index): [string, string][] =>
-    one.beside ? [[one.beside.node, `dcs${index + 1}`]] : [],
-  );
+  const nodes = stated
+    ? stated.map((host) => (host === undefined ? undefined : statedHosts?.findStandIn(host)))
+    : members.map(({ beside }) => beside?.node);
+  const beside = nodes
+    .slice(0, size)
+    .flatMap((node, index): [string, string][] => (node?.startsWith('patroni') ? [[node, `dcs${index + 1}`]] : []));
   return { size, listed, beside };
 }
 
@@ -133,7 +156,9 @@ function listingsOf(network: Network): Listing[] {
     .map((machine) => ({
       ...first,
       machine,
-      members: first.members.map((one) => (isOwn(one) ? { ...one, host: LOOPBACK, beside: machine } : one)),
+      members: first.members.map((one) =>
+        isOwn(one) && !machine.lacksDcs ? { ...one, host: LOOPBACK, beside: machine } : one,
+      ),
     }));
   return [...given, ...copies];
 }

@@ -53,7 +53,11 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
   if (!section) return { announces };
   locate(`${service}.listens`, section.place('listen'));
   locate(`${service}.announces`, section.place(section.values['connect_address'] ? 'connect_address' : 'listen'));
-  if (!announces && machine[service].announces)
+  if (service === 'postgres' && network.announcesProxy(machine)) {
+    network.standIns.names[`${machine.node}.proxy`] = machine.postgres.announces?.host ?? '';
+    const why = "changed: the node's own address, in place of a proxy that leads to the leader";
+    section.note('connect_address', { why, kind: 'equivalent', routine: false });
+  } else if (!announces && machine[service].announces)
     section.note('connect_address', {
       why: "assumed: a virtual address that follows the leader; Patroni needs each node's own, as the twin has",
       kind: 'changed',

@@ -1,0 +1,71 @@
+import { z } from 'zod';
+
+/** The cluster as it was understood: each host with the programs that die with it, and the routes of the applications. */
+
+export const TABLE_TITLES = {
+  patroni: 'Patroni',
+  etcd: 'etcd',
+  consul: 'Consul',
+  zookeeper: 'ZooKeeper',
+  haproxy: 'HAProxy',
+  pgbouncer: 'PgBouncer',
+  keepalived: 'keepalived',
+  'vip-manager': 'vip-manager',
+} as const;
+
+const isGuess = z.literal(true).optional().describe('No file and no answer says so.');
+
+const hostSchema = z.strictObject({
+  name: z.string(),
+  isGuess,
+  address: z.strictObject({ value: z.string(), isGuess }).optional().describe('Only where the files leave it open.'),
+  programs: z.array(
+    z.strictObject({
+      program: z.string(),
+      id: z.string().describe("The test cluster's name for its host: patroni1, dcs1 or proxy1."),
+      member: z.string().optional().describe("Of Patroni: its name, where that is not the host's."),
+      isGuess,
+    }),
+  ),
+});
+
+const routeSchema = z.strictObject({
+  hops: z.array(z.strictObject({ program: z.string(), port: z.int().optional() })),
+  to: z.enum(['leader', 'replicas', 'any node']),
+  isGuess,
+});
+
+export const clusterTableSchema = z.strictObject({
+  hosts: z.array(hostSchema),
+  writes: routeSchema,
+  reads: routeSchema,
+});
+
+export type ClusterTable = z.infer<typeof clusterTableSchema>;
+export type TableHost = z.infer<typeof hostSchema>;
+export type TableRoute = z.infer<typeof routeSchema>;
+export type RouteHop = TableRoute['hops'][number];
+
+/** "HAProxy" for haproxy. A hand-written stack may have a router that has no title. */
+export function nameProgram(program: string): string {
+  return new Map<string, string>(Object.entries(TABLE_TITLES)).get(program) ?? program;
+}
+
+/** Returns a label and a text for each host and route. A guess ends in `?`. */
+export function listTableRows({ hosts, writes, reads }: ClusterTable): [string, string][] {
+  const mark = (text: string, guessed: boolean | undefined): string => (guessed ? `${text}?` : text);
+  const formatHost = ({ address, programs }: TableHost): string =>
+    programs
+      .map((one) => mark(nameProgram(one.program) + (one.member === undefined ? '' : ` (${one.member})`), one.isGuess))
+      .join(', ') + (address ? `; own address ${mark(address.value, address.isGuess)}` : '');
+  const formatRoute = ({ hops, to, ...route }: TableRoute): string => {
+    const steps = hops.map(({ program, port }) => nameProgram(program) + (port === undefined ? '' : ` :${port}`));
+    const [first = 'a list of all nodes', ...others] = steps;
+    return [mark(first, route.isGuess), ...others, to].join(' → ');
+  };
+  return [
+    ...hosts.map((host): [string, string] => [mark(host.name, host.isGuess), formatHost(host)]),
+    ['writes', formatRoute(writes)],
+    ['reads', formatRoute(reads)],
+  ];
+}

@@ -1,0 +1,123 @@
+import { isDcs } from '../../cluster/components/dcs-models.js';
+import { useOf } from '../../cluster/components/haproxy/listeners.js';
+import { applyFacts, CLUSTER_OPTION, ENTRY_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
+import type { Source } from '../../cluster/source/source.js';
+import type { GuessSubject } from '../../cluster/topology/changes.js';
+import { nameProgram, type TableHost } from '../../cluster/topology/cluster-table.js';
+import { plural } from '../../core/units.js';
+import { formatAnyOf, formatList } from '../describe.js';
+import type { ImportedStack } from '../sources/import-stack.js';
+import { isNamedMember, tabulateImport } from './tabulate.js';
+
+/** The likely values of each guess in the table of the cluster. A value is an answer that the user could give. */
+
+/** Something that the files leave open, and that has few possible values. */
+export interface Unknown {
+  /** The option by which doubts ask for it. */
+  option: string;
+  /** Of a guess in the table: the differences that it stands for, and what the user is asked. */
+  guess?: { subjects: readonly GuessSubject[]; subject: string };
+  /** Each possible value, as the source that has it. */
+  listValues: (imported: ImportedStack) => { value: string; source: Source }[];
+  /** Names some of its values, after "missed". */
+  describe: (values: readonly string[]) => string;
+}
+
+const describeAny = (values: readonly string[]): string => values.map((value) => `with ${value}`).join(' or ');
+
+export const GUESSES: readonly Unknown[] = [
+  {
+    option: NODES_OPTION,
+    guess: { subjects: ['nodes'], subject: 'the number of Patroni nodes' },
+    // Nobody asks how a cluster of one node fails over.
+    listValues: ({ source }) =>
+      [2, 3, 4].map((nodes) => ({ value: `${nodes}`, source: applyFacts(source, { nodes }) })),
+    describe: (values) => `with ${formatAnyOf(values.map((value) => (value === '4' ? 'more' : value)))} nodes`,
+  },
+  {
+    option: CLUSTER_OPTION,
+    guess: { subjects: ['dcs-members', 'dcs-hosts'], subject: 'the members of the DCS and their hosts' },
+    listValues: listDcsLayouts,
+    describe: describeAny,
+  },
+  {
+    option: CLUSTER_OPTION,
+    guess: { subjects: ['addresses'], subject: "the hosts' own addresses" },
+    listValues: (imported) => {
+      const { source } = imported;
+      const guessed = tabulateImport(imported).hosts.flatMap(({ name, address }) =>
+        address ? [[name, address.value] as const] : [],
+      );
+      const stated = { addresses: Object.fromEntries(guessed) };
+      return [
+        { value: 'own addresses that pg_hba admits', source },
+        { value: "the inventory's addresses", source: applyFacts(source, { stated }) },
+      ];
+    },
+    describe: describeAny,
+  },
+  {
+    option: ENTRY_OPTION,
+    guess: { subjects: ['entry'], subject: 'the program that applications connect to' },
+    listValues: ({ source }) =>
+      (['haproxy', 'pgbouncer'] as const).map((entry) => ({
+        value: nameProgram(entry),
+        source: applyFacts(source, { entry }),
+      })),
+    describe: (values) => `through ${formatAnyOf(values)}`,
+  },
+  {
+    option: CLUSTER_OPTION,
+    guess: { subjects: ['route'], subject: "HAProxy's port for the applications' writes" },
+    listValues: ({ source, deployment }) => {
+      const { write, others = [] } = deployment.parsed.haproxy.haproxy ?? {};
+      // A PgBouncer in front names the port.
+      const isOpen = write && !source.via?.length && !deployment.clientPath.upstream;
+      const ports = isOpen ? [write, ...others.filter((one) => useOf(one) === 'write')] : [];
+      return ports.map(({ port }) => ({ value: `${port}`, source: { ...source, via: [`${port}`] } }));
+    },
+    describe: (values) => `on HAProxy's port ${formatAnyOf(values)}`,
+  },
+];
+
+type Program = TableHost['programs'][number];
+
+/** The table as it is, only the members that the files name, three members, and the members on the nodes. */
+function listDcsLayouts(imported: ImportedStack): ReturnType<Unknown['listValues']> {
+  const { hosts } = tabulateImport(imported);
+  const isMember = ({ program }: Program): boolean => isDcs(program);
+  const members = hosts.flatMap(({ programs }) => programs.filter(isMember));
+  const [first] = members;
+  if (!first) return [];
+  const omit = (left: readonly Program[]): TableHost[] =>
+    hosts.map((host) => ({ ...host, programs: host.programs.filter((one) => !left.includes(one)) }));
+  const layouts = [hosts];
+  if (imported.stack.changes?.some(({ guess }) => guess === 'dcs-members')) {
+    const invented = members.filter(({ id }) => !isNamedMember(id, imported));
+    if (invented.length < members.length) layouts.push(omit(invented));
+    const further = [2, 3].map((number) => ({ name: `${first.program}-host${number}`, programs: [first] }));
+    if (members.length === 1) layouts.push([...hosts, ...further]);
+  }
+  const hasNode = ({ programs }: TableHost): boolean => programs.some(({ program }) => program === 'patroni');
+  const apart = hosts.filter((host) => !hasNode(host)).flatMap(({ programs }) => programs.filter(isMember));
+  // Members seldom run on the nodes if one has a host of its own, and neither does a single one with a name of its own.
+  if (members.length > 1 && apart.every(({ isGuess }) => isGuess)) {
+    const free = hosts.filter((host) => hasNode(host) && !host.programs.some(isMember)).slice(0, apart.length);
+    const takers = new Set(free.map(({ name }) => name));
+    const addMember = (host: TableHost): TableHost =>
+      takers.has(host.name) ? { ...host, programs: [...host.programs, first] } : host;
+    layouts.push(omit(apart.slice(0, free.length)).map(addMember));
+  }
+  const values = layouts.map((layout) => {
+    const besides = layout.filter((host) => hasNode(host) && host.programs.some(isMember)).map(({ name }) => name);
+    const count = layout.flatMap(({ programs }) => programs.filter(isMember)).length;
+    const some = besides.length < count ? `, ${besides.length} of them` : '';
+    const where = besides.length === 0 ? ' apart from the nodes' : `${some} on ${formatList(besides)}`;
+    const stated = layout.map(({ name, programs }) => ({ name, programs: programs.map(({ program }) => program) }));
+    return {
+      value: plural(count, `${nameProgram(first.program)} member`) + where,
+      source: applyFacts(imported.source, { stated: { hosts: stated.filter(({ programs }) => programs[0]) } }),
+    };
+  });
+  return [...new Map(values.map((one) => [one.value, one])).values()];
+}

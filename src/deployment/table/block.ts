@@ -1,0 +1,141 @@
+import { isIP } from 'node:net';
+import { Document, isMap, isScalar, isSeq } from 'yaml';
+import type { StatedCluster } from '../../cluster/source/stated-cluster.js';
+import { isDcs } from '../../cluster/components/dcs-models.js';
+import {
+  TABLE_TITLES,
+  type ClusterTable,
+  type RouteHop,
+  type TableRoute,
+} from '../../cluster/topology/cluster-table.js';
+import { MOST_NODES } from '../../cluster/topology/custom-parts.js';
+import { isMapping } from '../../cluster/topology/pass-through-settings.js';
+import { didYouMean } from '../../core/nearest.js';
+import { refusal, type Path, type Problem, type YamlSource } from '../../core/yaml/source.js';
+
+/** The block of audit-answers.yaml that states the table of the cluster. */
+
+export const BLOCK_KEY = 'cluster';
+
+const KEYS = ['hosts', 'addresses', 'writes', 'reads'];
+const PROGRAMS = Object.keys(TABLE_TITLES);
+const HOPS = PROGRAMS.filter((program) => program !== 'patroni' && !isDcs(program));
+const ENDS = ['leader', 'replicas', 'any node'];
+
+/** With a text as its value, the key accepts a part of that name. */
+export function isBlock(key: string, value: unknown): value is Record<string, unknown> {
+  return key === BLOCK_KEY && isMapping(value);
+}
+
+export function formatHops(hops: readonly RouteHop[]): string[] {
+  return hops.map(({ program, port }) => (port === undefined ? program : `${program}:${port}`));
+}
+
+/** Returns the block that states this table. A comment marks each line that has a guess. */
+export function formatBlock({ hosts, writes, reads }: ClusterTable): string {
+  const formatRoute = ({ hops, to }: TableRoute): string => [...formatHops(hops), to].join(' -> ');
+  const addresses = hosts.flatMap(({ name, address }) => (address ? [[name, address.value] as const] : []));
+  const document = new Document({
+    [BLOCK_KEY]: {
+      hosts: new Map(hosts.map(({ name, programs }) => [name, programs.map(({ program }) => program)])),
+      addresses: addresses.length > 0 ? new Map(addresses) : undefined,
+      writes: formatRoute(writes),
+      reads: formatRoute(reads),
+    },
+  });
+  const finish = (path: Path, isGuess: boolean | undefined): void => {
+    const node = document.getIn([BLOCK_KEY, ...path], true);
+    if (isSeq(node) || isMap(node)) node.flow = true;
+    if (isGuess && (isSeq(node) || isScalar(node))) node.comment = ' a guess';
+  };
+  for (const { name, address, programs } of hosts) {
+    finish(
+      ['hosts', name],
+      programs.some(({ isGuess }) => isGuess),
+    );
+    if (address) finish(['addresses', name], address.isGuess);
+  }
+  finish(['writes'], writes.isGuess);
+  finish(['reads'], reads.isGuess);
+  return document.toString({ lineWidth: 0, flowCollectionPadding: false }).trimEnd();
+}
+
+/** @throws UsageError `ACCEPT` with every mistake of the block */
+export function parseBlock(block: Record<string, unknown>, source: YamlSource): StatedCluster {
+  const problems: Problem[] = [];
+  const refuse: Refuse = (path, message) => {
+    problems.push({ ...source.atKey([BLOCK_KEY, ...path]), message });
+    return [];
+  };
+  for (const key of Object.keys(block).filter((one) => !KEYS.includes(one)))
+    refuse([key], `expected ${KEYS.join(', ')} below ${BLOCK_KEY}, got ${key}${didYouMean(key, KEYS)}`);
+  const { hosts, addresses, writes, reads } = block;
+  if (reads !== undefined && writes === undefined) refuse(['reads'], 'expected writes beside reads, got none');
+  const stated = {
+    ...(hosts !== undefined && { hosts: parseHosts(hosts, refuse) }),
+    ...(addresses !== undefined && { addresses: parseAddresses(addresses, refuse) }),
+    ...(writes !== undefined && { writes: parseRoute('writes', writes, refuse) }),
+    ...(reads !== undefined && { reads: parseRoute('reads', reads, refuse) }),
+  };
+  if (problems.length > 0) throw refusal(source.file, problems, 'ACCEPT');
+  const paths = Object.entries(block).flatMap(([key, value]) => [
+    [key],
+    ...(isMapping(value) ? Object.keys(value).map((name) => [key, name]) : []),
+  ]);
+  const places = paths.map((path) => {
+    const { line, column } = source.atKey([BLOCK_KEY, ...path]);
+    return [path.join('.'), `${source.file}:${line}:${column}`] as const;
+  });
+  return { ...stated, places: Object.fromEntries(places) };
+}
+
+/** Records a problem at a key of the block. */
+type Refuse = (path: Path, message: string) => [];
+
+function parseHosts(value: unknown, refuse: Refuse): NonNullable<StatedCluster['hosts']> {
+  if (!isMapping(value)) return refuse(['hosts'], 'expected each host with its programs, as in db1: [patroni, etcd]');
+  const hosts = Object.entries(value).map(([name, list]) => {
+    const path = ['hosts', name];
+    const words: unknown[] = Array.isArray(list) ? list : [];
+    if (words.length === 0) refuse(path, `expected a list of the programs on ${name}, as in [patroni, etcd]`);
+    const programs = words.flatMap((word) => {
+      const program = typeof word === 'string' ? word.toLowerCase() : JSON.stringify(word);
+      const others = didYouMean(program, PROGRAMS) || `. There are: ${PROGRAMS.join(', ')}`;
+      return PROGRAMS.includes(program) ? program : refuse(path, `expected a program, got ${program}${others}`);
+    });
+    return { name, programs };
+  });
+  const all = hosts.flatMap(({ programs }) => programs);
+  const counts = { patroni: all.filter((one) => one === 'patroni').length, 'the DCS': all.filter(isDcs).length };
+  for (const [program, count] of Object.entries(counts))
+    if (count < 1 || count > MOST_NODES)
+      refuse(['hosts'], `expected ${program} on 1 to ${MOST_NODES} hosts, got ${count}`);
+  return hosts;
+}
+
+function parseAddresses(value: unknown, refuse: Refuse): Record<string, string> {
+  const entries = isMapping(value)
+    ? Object.entries(value)
+    : refuse(['addresses'], 'expected each host with its address, as in db1: 192.0.2.11');
+  return Object.fromEntries(
+    entries.flatMap(([name, address]) =>
+      typeof address === 'string' && isIP(address) !== 0
+        ? [[name, address] as const]
+        : refuse(['addresses', name], `expected an IP address, got ${JSON.stringify(address)}`),
+    ),
+  );
+}
+
+function parseRoute(key: string, value: unknown, refuse: Refuse): RouteHop[] {
+  const example = 'as in pgbouncer:6432 -> haproxy:5000 -> leader';
+  if (typeof value !== 'string') return refuse([key], `expected a route, ${example}`);
+  const steps = value
+    .toLowerCase()
+    .split(/->|→/)
+    .map((step) => step.trim());
+  return (ENDS.includes(steps.at(-1) ?? '') ? steps.slice(0, -1) : steps).flatMap((step) => {
+    const [, program = '', port] = /^([a-z-]+)(?: ?:(\d{1,5}))?$/.exec(step) ?? [];
+    if (HOPS.includes(program)) return { program, ...(port !== undefined && { port: Number(port) }) };
+    return refuse([key], `expected ${HOPS.join(', ')} on a route, ${example}, got ${step || 'nothing'}`);
+  });
+}

@@ -1,0 +1,175 @@
+import { findDcs } from '../../cluster/components/dcs-models.js';
+import { parameterOf } from '../../cluster/components/pgbouncer/config-file.js';
+import { modelOf } from '../../cluster/components/router-models.js';
+import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
+import { LOOPBACK } from '../../cluster/source/addresses.js';
+import type { Change, GuessSubject } from '../../cluster/topology/changes.js';
+import type { ClusterTable, RouteHop, TableHost, TableRoute } from '../../cluster/topology/cluster-table.js';
+import { listProgramsOnMachine } from '../../cluster/topology/layout.js';
+import { topologyOf, type Topology } from '../../cluster/topology/topology.js';
+import { showNode } from '../../core/node-names.js';
+import type { Deployment, Host } from '../deployment.js';
+import { findDeployment, type Input } from '../input/input.js';
+import { findInventoryAddress } from '../programs/patroni/layout/coverage.js';
+import { findSourceHost } from '../shared-machines.js';
+import type { ImportedStack } from '../sources/import-stack.js';
+
+/** What the table is made of. A stack file has no `imported`, and so none of the user's names but those of the nodes. */
+interface Understood {
+  deployment: Deployment;
+  imported?: ImportedStack | undefined;
+  topology: Topology;
+  changes: readonly Change[];
+  nameNode: (node: string) => string;
+}
+
+/** Returns the table of the user's cluster. */
+export async function tabulateCluster(input: Input): Promise<ClusterTable> {
+  const { stack, imported } = input;
+  if (imported) return tabulateImport(imported);
+  const topology = await topologyOf(stack);
+  const nameNode = (node: string): string => showNode(node, stack.nodeNames);
+  if (!stack.programs) return tabulateTopology(topology, stack.routes?.[0], nameNode);
+  return tabulate({ deployment: findDeployment(input), topology, changes: stack.changes ?? [], nameNode });
+}
+
+export function tabulateImport(imported: ImportedStack): ClusterTable {
+  const { deployment, stack, members } = imported;
+  const nameNode = (node: string): string =>
+    members.find((one) => one.node === node)?.name ?? node.replace('patroni', 'node');
+  return tabulate({
+    deployment,
+    imported,
+    topology: deployment.nodes.topology,
+    changes: stack.changes ?? [],
+    nameNode,
+  });
+}
+
+function tabulate(understood: Understood): ClusterTable {
+  const { hosts, patroni } = understood.deployment;
+  const machines = Map.groupBy(
+    hosts.flatMap(({ programs }) => programs),
+    ({ host }) => listProgramsOnMachine(host, patroni.layout)[0],
+  );
+  const rows = [...machines.values()].map((programs) => tabulateHost(programs, understood));
+  return { hosts: numberNamesakes(rows), ...tabulateRoutes(understood) };
+}
+
+/** Two nodes may have one name by mistake, and the answers need a key for each host. */
+function numberNamesakes(hosts: readonly TableHost[]): TableHost[] {
+  return hosts.map((host, index) => {
+    const earlier = hosts.slice(0, index).filter(({ name }) => name === host.name).length;
+    return earlier === 0 ? host : { ...host, name: `${host.name}-${earlier + 1}` };
+  });
+}
+
+function tabulateHost(placed: Host['programs'], understood: Understood): TableHost {
+  const { topology, nameNode, imported } = understood;
+  const ids = placed.map(({ host }) => host);
+  const known = nameHost(ids, understood);
+  const name = known ?? ids[0]?.replace('dcs', findDcs(topology.services)?.model.name ?? 'dcs') ?? '';
+  const programs = placed.map(({ program, host }): TableHost['programs'][number] => ({
+    program: program === 'dcs' ? (findDcs(topology.services)?.model.name ?? program) : program,
+    id: host,
+    ...(program === 'patroni' && nameNode(host) !== name && { member: nameNode(host) }),
+    ...(isGuessed({ program, host }, ids, understood) && { isGuess: true }),
+  }));
+  const machine = imported?.deployment.nodes.network.machines.find(({ node }) => ids.includes(node));
+  const stated = imported?.source.stated?.addresses?.[name];
+  const guessed = machine && hasGuess(understood, 'addresses') && findInventoryAddress(machine);
+  const address = stated === undefined ? guessed && { value: guessed, isGuess: true as const } : { value: stated };
+  const isGuess = programs.every((one) => one.isGuess) && (known === undefined || !ids[0]?.startsWith('dcs'));
+  return { name, ...(isGuess && { isGuess }), ...(address && { address }), programs };
+}
+
+/** Undefined where neither a file nor an answer has a name or an address for it. */
+function nameHost(ids: readonly string[], { imported, nameNode }: Understood): string | undefined {
+  const [first = ''] = ids;
+  const stated = imported?.deployment.statedHosts?.names.get(first);
+  if (stated !== undefined) return stated;
+  const nodes = ids.filter((id) => id.startsWith('patroni'));
+  const address = imported?.legend?.names[first];
+  const host = imported && address !== undefined ? findSourceHost(imported.source, address) : undefined;
+  if (host?.machine) return host.machine.name;
+  const isOneNode = new Set(nodes).size === 1;
+  if (isOneNode) return nameNode(first);
+  return host?.name ?? address ?? imported?.deployment.hostLabels.get(first) ?? (nodes[0] && nameNode(first));
+}
+
+function hasGuess({ changes }: Understood, subject: GuessSubject): boolean {
+  return changes.some(({ guess }) => guess === subject);
+}
+
+/** Whether a given file names a member of the DCS. That of a node without a file is only like the first node's. */
+export function isNamedMember(member: string, { legend, deployment }: ImportedStack): boolean {
+  const address = legend?.names[member];
+  if (address !== LOOPBACK) return address !== undefined;
+  const beside = listProgramsOnMachine(member, deployment.patroni.layout);
+  return legend?.names['dcs1'] === LOOPBACK || beside.some((node) => deployment.nodes.files.has(node));
+}
+
+/** `ids` are the stand-ins on its host. */
+function isGuessed({ program, host }: Host['programs'][number], ids: readonly string[], from: Understood): boolean {
+  const { deployment, imported } = from;
+  if (imported?.deployment.statedHosts) return false;
+  if (program === 'patroni') return hasGuess(from, 'nodes') && host !== 'patroni1';
+  if (program === 'dcs') {
+    const isBeside = ids.some((id) => id.startsWith('patroni'));
+    if (hasGuess(from, 'dcs-members') && !(imported ? isNamedMember(host, imported) : isBeside)) return true;
+    const isPlaced = isBeside || (imported && findSourceHost(imported.source, imported.legend?.names[host] ?? ''));
+    return !isPlaced && hasGuess(from, 'dcs-hosts');
+  }
+  if (!imported) return hasGuess(from, program);
+  const { haproxy, pgbouncer, virtualIp } = deployment;
+  const instance = [
+    ...haproxy.instances,
+    ...pgbouncer.instances,
+    ...virtualIp.keepalived,
+    ...virtualIp.vipManager,
+  ].find((one) => one.launch.program === program && one.host.value === host);
+  return (instance?.host.origin.kind ?? 'assumption') === 'assumption';
+}
+
+function tabulateRoutes(understood: Understood): Pick<ClusterTable, 'writes' | 'reads'> {
+  const { clientPath, haproxy, pgbouncer } = understood.deployment;
+  const { movers, proxies, atAddress, isPooled, upstream } = clientPath;
+  const { write, read } = haproxy.instances[0]?.config.file ?? {};
+  const { statements = [], entries = [] } = pgbouncer.instances[0]?.config ?? {};
+  const written = Number(parameterOf(statements, 'listen_port')?.value ?? USUAL_PORTS.pgbouncer);
+  const pooler: RouteHop = { program: 'pgbouncer', ...(Number.isInteger(written) && { port: written }) };
+  const entry = entries.find(({ use }) => use === 'write');
+  const isPastProxy = entry?.port === USUAL_PORTS.postgres && upstream?.some((host) => host.startsWith('patroni'));
+  const listHops = (port: number | undefined, isThroughPooler: boolean): RouteHop[] => {
+    const hasProxy = proxies.length > 0 && !(isThroughPooler && isPastProxy);
+    const hops: RouteHop[] = [
+      ...(isThroughPooler ? [pooler] : []),
+      ...(hasProxy ? [{ program: 'haproxy', ...(Number.isInteger(port) && { port }) }] : []),
+      ...(isPooled || (!upstream && atAddress === pooler.program) ? [pooler] : []),
+    ];
+    const index = hops.findIndex(({ program }) => program === atAddress);
+    return movers[0] ? hops.toSpliced(index < 0 ? hops.length : index, 0, { program: movers[0].program }) : hops;
+  };
+  const mark = (hasGuess(understood, 'route') || hasGuess(understood, 'entry')) && { isGuess: true as const };
+  const writes: TableRoute = { hops: listHops(write?.port, upstream !== undefined), to: 'leader', ...mark };
+  if (writes.hops.length === 0) return { writes, reads: { ...writes, to: 'any node' } };
+  if (!read || read.back === write?.back) return { writes, reads: writes };
+  const isThroughPooler = upstream !== undefined && entries.some(({ use }) => use === 'read');
+  return { writes, reads: { hops: listHops(read.port, isThroughPooler), to: 'replicas', ...mark } };
+}
+
+/** A stack that lists no programs has those of its topology. */
+function tabulateTopology(
+  topology: Topology,
+  route: string | undefined,
+  nameNode: Understood['nameNode'],
+): ClusterTable {
+  const { router = '' } =
+    (route === undefined ? undefined : topology.routes[route]) ?? Object.values(topology.routes)[0] ?? {};
+  const hops = modelOf(router)?.isDirect ? [] : [{ program: router }];
+  const hosts = [...Map.groupBy(topology.services, ({ name, host }) => host ?? name)].map(([host, services]) => ({
+    name: nameNode(host),
+    programs: services.map(({ role, name }) => ({ program: role, id: name })),
+  }));
+  return { hosts, writes: { hops, to: 'leader' }, reads: { hops, to: hops[0] ? 'replicas' : 'any node' } };
+}

@@ -1,0 +1,51 @@
+import { CLUSTER_OPTION } from '../../cluster/source/facts.js';
+import { ANSWERS_FILE } from '../../deployment/input/answers.js';
+import { formatList } from '../../deployment/describe.js';
+import { formatBlock } from '../../deployment/table/block.js';
+import { tabulateImport } from '../../deployment/table/tabulate.js';
+import type { FileDoubt } from '../../scenario/file/files-say.js';
+import { showsIn } from '../weigh/failure.js';
+import type { Alternatives } from '../weigh/standard.js';
+import type { Question } from './question.js';
+
+/**
+ * Returns one question for all guesses that can turn the verdict. `doubts` are those of the guesses that are differences
+ * of the twin anyway.
+ */
+export function askAboutGuesses(doubts: readonly FileDoubt[], question: Question): FileDoubt[] {
+  const { standard, asked, input, warnings, failure } = question;
+  const all = (standard.alternatives ?? []).filter(({ subject, objective }) => subject && asked.includes(objective));
+  const turning = all.filter(({ text }) => text !== undefined);
+  const longer = failure.situations.includes('leader-gone') ? all.filter(({ longer: one }) => one !== undefined) : [];
+  if (!input.imported || doubts.length + turning.length + longer.length === 0) return [...doubts];
+  const affects = [...new Set([...doubts.flatMap((one) => one.affects), ...turning.map(({ objective }) => objective)])];
+  const isOnlyLonger = doubts.length + turning.length === 0;
+  const open = isOnlyLonger ? longer : turning;
+  const reasons = open.length > 0 ? describeAlternatives(open) : doubts.map(({ reason }) => reason);
+  const subjects = formatList(open.flatMap(({ subject }) => subject ?? []));
+  const reason = [subjects && `Your files do not tell ${subjects}.`, ...reasons].filter(Boolean).join(' ');
+  const file = input.answersFile ?? ANSWERS_FILE;
+  const verb = input.imported.source.stated ? `put it in place of the one in ${file}` : `add it to ${file}`;
+  const ifSo = { text: `Correct this block, and ${verb}:`, line: formatBlock(tabulateImport(input.imported)) };
+  const ofWarnings = warnings
+    .filter(({ restsOn }) => restsOn?.option === CLUSTER_OPTION)
+    .flatMap(({ symptoms = [] }) => symptoms.filter((one) => showsIn(failure, one)).map(({ harm }) => harm));
+  return [
+    {
+      reason,
+      step: `To settle that, add to ${file} the block that \`patroni-chaos validate --print-cluster\` prints.`,
+      questions: [{ text: `Which hosts and routes has your cluster? ${reason}`, ifSo }],
+      affects: isOnlyLonger ? ['rto'] : affects,
+      ...(isOnlyLonger && { addsMs: Math.max(...longer.map((one) => one.longer?.ms ?? 0)) }),
+      mayCause: [...new Set([...doubts.flatMap(({ mayCause }) => mayCause), ...ofWarnings])],
+    },
+  ];
+}
+
+/** One sentence for each guess. */
+function describeAlternatives(open: readonly Alternatives[]): string[] {
+  return [...Map.groupBy(open, ({ subject }) => subject).values()].flatMap((same) => {
+    const { text, longer } = same.find(({ objective }) => objective === 'rto') ?? same[0] ?? {};
+    return text ?? longer?.text ?? [];
+  });
+}
