@@ -15,6 +15,7 @@ import { printFileList } from './file-list.js';
 import { provideReleases } from '../../deployment/input/provide-releases.js';
 import { importCluster } from '../../deployment/input/read-config.js';
 import { tabulateImport } from '../../deployment/table/tabulate.js';
+import { listDifferencesToStore } from '../../rules/weigh/open-guesses.js';
 import { summarizeConfig } from '../run/config-summary.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 
@@ -42,7 +43,8 @@ export async function importCommand(url: string | undefined, given: ImportComman
     { chosen: {}, provide: (packages) => provideReleases(packages, notify) },
   );
   const summary = summarizeConfig({ stack }, tabulateImport(imported), await resolveStack(stack));
-  const text = renderStack(imported, commandOf(rest, options));
+  const changes = await listDifferencesToStore({ imported, stack, running: imported.running });
+  const text = renderStack({ ...imported, stack: { ...imported.stack, changes } }, commandOf(rest, options));
   for (const note of await checkProxies(imported, stack, notify)) notify(note);
   if (options.output === undefined) {
     notify(summary);

@@ -18,6 +18,8 @@ import { measureStderr } from '../messages.js';
 
 /** The line of the versions tells these. */
 const OF_VERSIONS: ReadonlySet<string | undefined> = new Set([BIN_DIR_VERSION, ...Object.values(ASSUMED_VERSION)]);
+/** A whole file that is not used has been named already. */
+const LINE = /:\d+$/;
 const DYNAMIC_CONFIG = 'dynamic configuration';
 
 type Row = [label: string, text: string];
@@ -33,7 +35,8 @@ export function summarizeConfig(
   if (stack.project || !table)
     return draw('This run does not consider some of your configuration:', listRow('lines', differences), width);
   const isShown = (one: Change): boolean =>
-    one.guess === undefined && (!isHarmless(one) || one.kind === 'unused' || one.kind === 'equivalent');
+    one.guess === undefined &&
+    (!isHarmless(one) || one.kind === 'equivalent' || (one.kind === 'unused' && LINE.test(one.at)));
   const shown = differences.filter((one) => one.runsAs === undefined && isShown(one));
   const rows: Row[] = [
     ...listTableRows(table),
@@ -68,9 +71,7 @@ function draw(title: string, rows: readonly Row[], width: number): string {
 /** Names each difference once, with its first line. */
 function listRow(label: string, differences: readonly Change[]): Row[] {
   const names = [...Map.groupBy(differences, ({ was }) => was)].map(([was, [first]]) =>
-    first && (/:\d+$/.test(first.at) || first.kind === 'unused' || first.at === STATED_RELEASE)
-      ? `${was} (${first.at})`
-      : was,
+    first && (LINE.test(first.at) || first.at === STATED_RELEASE) ? `${was} (${first.at})` : was,
   );
   return names.length > 0 ? [[label, names.join(', ')]] : [];
 }

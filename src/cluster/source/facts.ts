@@ -55,7 +55,12 @@ function applyStated(source: Source, stated: StatedCluster): Source {
   const left = source.launches.filter((launch) => !isUsed(launch));
   const unused = left.map(({ program, files }): Change => {
     const why = 'left out: your answers have it on no host, or on no route';
-    return { at: files[0] ? `${files[0].path}:1` : 'not known', was: program, why, kind: 'unused' };
+    return {
+      at: files[0] ? `${files[0].path}:1` : 'not known',
+      was: `${program}, which your answers leave out`,
+      why,
+      kind: 'unused',
+    };
   });
   const [writePort, readPort] = [writes, stated.reads].map(
     (route) => route?.find(({ program }) => program === 'haproxy')?.port,

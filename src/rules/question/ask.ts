@@ -3,7 +3,7 @@ import { shellQuoted } from '../../core/shell.js';
 import { POSTGRES_CONF } from '../../deployment/sources/folder/postgres-conf.js';
 import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
 import { findHiddenVariables, findOverruling, isLeftOut } from '../weigh/untested.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatAnyOf, formatList } from '../../deployment/describe.js';
 import { ANSWERS_FILE, isAnswerable } from '../../deployment/input/answers.js';
 import type { Answer, OpenQuestion } from '../../scenario/file/files-say.js';
 import { sentence } from '../../core/words.js';
@@ -34,10 +34,13 @@ const STATE_LOGINS: Answer = {
 
 const MEASURE_WITHOUT = 'measure without it';
 
-/** The lines of one name that the twin treats alike. */
+/** The lines that the twin treats alike, and that one step settles. */
 interface Subject extends UntestedPart {
   /** "bind 127.0.0.1:5000 (haproxy.cfg:7)" */
   named: string;
+  /** The names with which the user accepts them all. */
+  names: string[];
+  files: string[];
   /** `why` without its first word, which only repeats the kind. */
   detail: string;
 }
@@ -70,16 +73,22 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
   }),
 };
 
-/** Returns one question for each name and reason among these parts. */
+/** Returns one question for each name and reason among these parts. Unread parts with one reason and step share theirs. */
 export function askAboutParts(parts: readonly UntestedPart[], question: Question): OpenQuestion[] {
-  return [...Map.groupBy(parts, ({ name, why }) => `${name} ${why}`).values()].flatMap((same) => {
+  const isShared = (part: UntestedPart): boolean => [askUnread, askUndeployed].includes(chooseAsk(part));
+  const keyOf = (part: UntestedPart): string =>
+    JSON.stringify([part.why, isShared(part) ? [part.option, part.changesSettings, !part.file] : part.name]);
+  return [...Map.groupBy(parts, keyOf).values()].flatMap((same) => {
     const [first] = same;
     if (!first) return [];
     const detail = first.why.replace(
       /^(assumed|left out|not read|not filled in|changed|added|kept, but in no drill): /,
       '',
     );
-    const subject = { ...first, named: nameParts(same), detail };
+    const byName = Map.groupBy(same, ({ name }) => name);
+    const files = [...new Set(same.flatMap(({ file }) => file ?? []))];
+    const named = formatAnyOf([...byName.values()].map(nameParts));
+    const subject = { ...first, named, names: [...byName.keys()], files, detail };
     return chooseAsk(first)(subject, question);
   });
 }
@@ -131,14 +140,14 @@ function askUntested(subject: Subject, question: Question): OpenQuestion {
 }
 
 function askUnread(subject: Subject, question: Question): OpenQuestion {
-  const { name, named, detail, changesSettings } = subject;
-  const ifSo = supplyUnread(subject, question);
+  const { names, files, named, detail, changesSettings } = subject;
+  const ifSo = supplyUnread(subject, question, files);
   if (changesSettings)
     return { text: `Which settings does ${named} put in force? Your files do not show them: ${detail}.`, ifSo };
   return {
     text: `Does ${named} change a setting that matters in this failure? The test assumes that it does not. It was not read: ${detail}.`,
     ifSo,
-    ifNot: accept(name, 'it changes no setting that matters', question),
+    ifNot: accept(names, 'it changes no setting that matters', question),
   };
 }
 
@@ -146,8 +155,8 @@ function askUnread(subject: Subject, question: Question): OpenQuestion {
 function askUndeployed(subject: Subject, question: Question): OpenQuestion {
   return {
     text: `Do applications connect through a program that runs with ${subject.named}? Your project does not deploy it.`,
-    ifSo: supplyUnread(subject, question),
-    ifNot: accept(subject.name, 'no application connects that way', question),
+    ifSo: supplyUnread(subject, question, subject.files),
+    ifNot: accept(subject.names, 'no application connects that way', question),
   };
 }
 
@@ -160,11 +169,11 @@ function askForPatroni(subject: Subject, question: Question): OpenQuestion {
 }
 
 /** The step after which an unread part is read. */
-function supplyUnread({ file, option }: UntestedPart, question: Question): Answer {
+function supplyUnread({ file, option }: UntestedPart, question: Question, files = [file ?? '']): Answer {
   if (file === undefined || !question.input.imported) return state(option, question) ?? readCluster(option);
   return {
     text: 'If your hosts have another version of it, put that in its place. Otherwise add this to your command:',
-    line: `--config ${shellQuoted(file)}`,
+    line: files.map((one) => `--config ${shellQuoted(one)}`).join(' '),
   };
 }
 
@@ -226,8 +235,10 @@ export function askAboutForecast(warning: Warning, question: Question): OpenQues
 }
 
 /** The reason is the answer itself, so the line can be copied as it is. */
-function accept(name: string, reason: string, { input }: Question): Answer {
-  return { text: `Add this line to ${input.answersFile ?? ANSWERS_FILE}:`, line: `${name}: ${reason}` };
+function accept(names: string | readonly string[], reason: string, { input }: Question): Answer {
+  const lines = [names].flat().map((name) => `${name}: ${reason}`);
+  const what = lines.length > 1 ? 'these lines' : 'this line';
+  return { text: `Add ${what} to ${input.answersFile ?? ANSWERS_FILE}:`, line: lines.join('\n') };
 }
 
 /** The step that tells us a fact; undefined if no line can. Capitals in `option` stand for the true value. */

@@ -143,6 +143,10 @@ function explainNoCluster({ plans, inventories }: Rendering): UsageError {
     ...(result.unmatched.length > 0 ? [`no host matches ${[...new Set(result.unmatched)].join(', ')}`] : []),
   ];
   const otherwise = `Name another playbook after the folder, or ${FROM_HOSTS}`;
+  if (gap?.cause === 'rival' && gap.at) {
+    const hint = `If the nodes run with that file, give ${shellQuoted(gap.at[0])} in place of the folder. Or ${FROM_HOSTS}`;
+    return refuse([message, ...reasons].join('\n    '), hint);
+  }
   const isUnmatched = result.unmatched.length > 0;
   return refuse([message, ...reasons].join('\n    '), isUnmatched ? giveInventory : otherwise, isUnmatched);
 }

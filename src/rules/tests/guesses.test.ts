@@ -1,0 +1,271 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { planAudit } from '../../audit/plan/plan.js';
+import { objectivesOf } from '../../audit/findings/objectives.js';
+import { listTableRows } from '../../cluster/topology/cluster-table.js';
+import { resolveChoices } from '../../commands/request/choices.js';
+import { addAnswers } from '../../deployment/input/answers.js';
+import { readInput } from '../../deployment/input/input.js';
+import { writeTree } from '../../deployment/sources/testing/write-tree.js';
+import { formatBlock } from '../../deployment/table/block.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { loadToRun } from '../../scenario/file/to-run.js';
+import { findForegone } from '../../verdict/report/result/before-run.js';
+import { listDifferencesToStore } from '../weigh/open-guesses.js';
+
+type Tree = Record<string, string>;
+
+const THREE_MEMBERS = 'hosts: 192.0.2.21:2379,192.0.2.22:2379,192.0.2.23:2379';
+
+function node(number: number, dcs: string, { host = `192.0.2.1${number}`, announces = host, ttl = 30 } = {}): string {
+  return `scope: shop
+name: db${number}
+restapi: { listen: "0.0.0.0:8008", connect_address: "${host}:8008" }
+etcd3:
+  ${dcs}
+bootstrap:
+  dcs: { ttl: ${ttl}, failsafe_mode: true, postgresql: { use_pg_rewind: true } }
+  initdb: [data-checksums]
+postgresql:
+  listen: 0.0.0.0:5432
+  connect_address: ${announces}:5432
+  data_dir: /data
+  pg_hba: [host replication replicator 0.0.0.0/0 md5, host all all 0.0.0.0/0 md5]
+  authentication:
+    superuser: { username: postgres, password: one }
+    replication: { username: replicator, password: two }
+`;
+}
+
+const nodes = (dcs: string, numbers = [1, 2, 3], options = {}): Tree =>
+  Object.fromEntries(numbers.map((number) => [`db${number}.yml`, node(number, dcs, options)]));
+
+function proxy(hostOf = (number: number) => `192.0.2.1${number}`, [write, read] = [5000, 5001]): string {
+  const servers = [1, 2, 3].map((number) => `  server db${number} ${hostOf(number)}:5432 check port 8008\n`).join('');
+  return `defaults
+  mode tcp
+  timeout connect 3s
+  timeout client 30m
+  timeout server 30m
+  default-server inter 2s fall 2 rise 2 on-marked-down shutdown-sessions
+listen writes
+  bind *:${write}
+  option httpchk GET /primary
+${servers}listen reads
+  bind *:${read}
+  option httpchk GET /replica
+${servers}`;
+}
+
+const pooler = (to: string): string =>
+  `[databases]\n* = ${to}\n[pgbouncer]\nlisten_addr = *\nauth_file = /etc/users\nserver_login_retry = 1\n`;
+const KEEPALIVED = `vrrp_script proxy {\n  script "killall -0 haproxy"\n}\nvrrp_instance main {\n  interface eth0\n  virtual_router_id 5\n  priority 100\n  virtual_ipaddress {\n    192.0.2.100\n  }\n  track_script {\n    proxy\n  }\n}\n`;
+
+async function prepare(files: Tree, { scenario = 'leader-kill', rtoMs = 45_000, set = [] as string[] } = {}) {
+  const choices = await resolveChoices({ config: [writeTree(files)], rtoMs, set }, { check: () => Promise.resolve() });
+  const loaded = await loadToRun(await findScenario(scenario), choices);
+  const { cluster, doubts, warnings } = loaded.filesSay!;
+  return {
+    stack: loaded.stack,
+    doubts,
+    warnings,
+    verdict: findForegone(loaded)?.verdict ?? 'open',
+    questions: doubts.filter(({ affects }) => affects.length > 0).flatMap(({ questions = [] }) => questions),
+    rows: listTableRows(cluster!).map((row) => row.join(': ')),
+    block: formatBlock(cluster!),
+  };
+}
+
+const answer = (files: Tree, block: string): Tree => ({ ...files, 'audit-answers.yaml': block });
+const hosts = (...lines: string[]): string => `cluster:\n  hosts:\n${lines.map((line) => `    ${line}\n`).join('')}`;
+
+describe('one address of etcd', () => {
+  const ON_NODE = nodes('host: 192.0.2.11:2379', [1, 2]);
+
+  it.for<[string, Tree]>([
+    ['as `host`', ON_NODE],
+    ['as `hosts`', nodes('hosts: 192.0.2.11:2379', [1, 2])],
+    ['in the only file', nodes('host: 192.0.2.11:2379', [1])],
+  ])('on a node, %s, is one question without a fix', async ([, files]) => {
+    const { verdict, questions, warnings, block } = await prepare(files);
+    expect(verdict).toBe('inconclusive');
+    expect(questions).toEqual([
+      {
+        text: expect.stringContaining('missed with 1 etcd member on db1'),
+        ifSo: expect.objectContaining({ line: block }),
+      },
+    ]);
+    expect(warnings.find(({ rule }) => rule === 'small-dcs')?.fix?.edits).toBeUndefined();
+  });
+
+  it.for([
+    ['fail', hosts('db1: [patroni, etcd]', 'db2: [patroni]')],
+    ['open', hosts('db1: [patroni, etcd]', 'db2: [patroni, etcd]', 'witness: [etcd]')],
+  ])('is decided by the answer: %s', async ([expected, block]) => {
+    const { verdict, questions, rows } = await prepare(answer(ON_NODE, block!));
+    expect({ verdict, questions }).toEqual({ verdict: expected, questions: [] });
+    expect(rows.slice(0, -2).join()).not.toContain('?');
+  });
+
+  it.for([
+    ['leader-kill', 0],
+    ['etcd-leader-loss', 1],
+  ] as const)('on a host of its own has in %s %i questions', async ([scenario, count]) => {
+    const files = nodes('host: 192.0.2.21:2379');
+    const { questions } = await prepare(files, { scenario, set: ['failsafe_mode=off'] });
+    expect(questions).toHaveLength(count);
+  });
+
+  it('does not hide timers that are too long with every value', async () => {
+    const { verdict, warnings } = await prepare(nodes('host: 192.0.2.11:2379', [1, 2], { ttl: 100 }));
+    expect(verdict).toBe('likely-fail');
+    expect(warnings.find(({ isLikelyMiss }) => isLikelyMiss)?.fix?.set).toContainEqual(expect.stringMatching(/^ttl=/));
+  });
+
+  it('leaves the RTO of an audit undecided', async () => {
+    const input = await readInput(await addAnswers({ paths: [writeTree(ON_NODE)] }, () => undefined));
+    const rto = objectivesOf(await planAudit(input, { rtoMs: 90_000 }), [], true).find(({ name }) => name === 'rto');
+    expect(rto).toMatchObject({ state: 'unknown', option: 'cluster:' });
+  });
+
+  it('stays open in a stack file', async () => {
+    const changes = await listDifferencesToStore(await readInput({ paths: [writeTree(ON_NODE)] }));
+    expect(changes.filter(({ kind }) => kind === 'assumed')).toMatchObject([{ name: 'dcs-members' }]);
+  });
+});
+
+describe('members whose names are not those of the nodes', () => {
+  const files = nodes('hosts: etcd1:2379,etcd2:2379,etcd3:2379');
+
+  it.for([
+    [45_000, [], 0],
+    [34_000, [], 1],
+    [34_000, ['ttl=25', 'loop_wait=5'], 0],
+  ] as const)('with an RTO of %i ms and %j have %i questions', async ([rtoMs, set, count]) => {
+    expect((await prepare(files, { rtoMs, set: [...set] })).questions).toHaveLength(count);
+  });
+});
+
+function project(more: Tree, services: string, announces = 'db1'): Tree {
+  const ofNodes = [1, 2, 3].map((n) => `  db${n}: { build: ., volumes: ["./db${n}.yml:/etc/patroni.yml"] }\n`);
+  const files = [1, 2, 3].map((n) => [
+    `db${n}.yml`,
+    node(n, 'host: etcd:2379', { host: `db${n}`, ...(n === 1 && { announces }) }),
+  ]);
+  return {
+    ...Object.fromEntries(files),
+    dockerfile: 'FROM postgres:17\nCMD ["patroni", "/etc/patroni.yml"]\n',
+    'haproxy.cfg': proxy((number) => `db${number}`, [5432, 5433]),
+    'compose.yaml': `services:
+  etcd:
+    image: quay.io/coreos/etcd:v3.5.16
+    command: etcd --name etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd:2379
+  haproxy: { image: "haproxy:3.0", volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg"] }
+${ofNodes.join('')}${services}`,
+    ...more,
+  };
+}
+
+const poolerService = (name: string): string =>
+  `  ${name}: { image: edoburu/pgbouncer, command: [pgbouncer, /p.ini], volumes: ["./${name}.ini:/p.ini"] }\n`;
+const POOLED = project(
+  { 'pool-ro.ini': pooler('host=haproxy port=5432'), 'pool-rw.ini': pooler('host=haproxy port=5433') },
+  poolerService('pool-rw') + poolerService('pool-ro'),
+);
+
+describe('a Compose project', () => {
+  it("has its writes through the pooler that leads to HAProxy's port for writes, whatever its name", async () => {
+    const { rows, verdict } = await prepare(POOLED);
+    expect(verdict).toBe('open');
+    expect(rows.slice(-3)).toEqual([
+      'pool-ro: PgBouncer',
+      'writes: PgBouncer :6432 → HAProxy :5432 → leader',
+      'reads: HAProxy :5433 → replicas',
+    ]);
+  });
+
+  it('keeps a proxy apart from the node that announces it, and warns', async () => {
+    const files = project({}, '', 'haproxy');
+    const { rows, verdict } = await prepare(files);
+    expect([verdict, rows[0], rows[4]]).toEqual(['open', 'db1: Patroni', 'haproxy: HAProxy']);
+    const { warnings } = await planAudit(await readInput({ paths: [writeTree(files)] }), {});
+    expect(warnings.map(({ about }) => about)).toContain('announces-proxy');
+  });
+
+  it('has its services on the machines of the answers', async () => {
+    const block = hosts('db1: [patroni, haproxy]', 'db2: [patroni]', 'db3: [patroni]', 'etcd: [etcd]');
+    const { stack } = await prepare(answer(project({}, ''), block));
+    expect([stack.layout?.sharedMachines, stack.firstLeader]).toEqual([[['patroni1', 'proxy1']], 'patroni1']);
+  });
+});
+
+describe('the block', () => {
+  const BASE = nodes(THREE_MEMBERS);
+  const PROXIED = { ...BASE, 'haproxy.cfg': proxy() };
+  const MEMBERS = ['a: [etcd]', 'b: [etcd]', 'c: [etcd]'];
+
+  it.for<[string, Tree]>([
+    ['one file', nodes('host: etcd.example.org:2379', [1])],
+    ['one file with its own member', nodes('host: 192.0.2.11:2379', [1])],
+    ['HAProxy', PROXIED],
+    ['PgBouncer in front', { ...PROXIED, 'pgbouncer.ini': pooler('host=127.0.0.1 port=5000') }],
+    [
+      'PgBouncer beside',
+      { ...PROXIED, 'haproxy.cfg': proxy().replaceAll(':5432', ':6432'), 'pgbouncer.ini': pooler('host=127.0.0.1') },
+    ],
+    ['keepalived', { ...PROXIED, 'keepalived.conf': KEEPALIVED }],
+    ['a project', POOLED],
+  ])('as printed for %s gives the same cluster without a guess', async ([, files]) => {
+    const guessed = await prepare(files);
+    const stated = await prepare(answer(files, guessed.block));
+    expect(stated.rows).toEqual(guessed.rows.map((row) => row.replaceAll('?', '')));
+    expect(stated.questions).toEqual([]);
+  });
+
+  it.for([
+    [['db1: [patroni]', 'db2: [patroni, haproxy]', 'db3: [patroni]'], ['patroni2']],
+    [
+      ['db1: [patroni]', 'db2: [patroni]', 'db3: [patroni]', 'lb1: [haproxy]', 'lb2: [HAProxy]'],
+      ['proxy1', 'proxy2'],
+    ],
+  ] as const)('places one haproxy.cfg on its hosts: %#', async ([lines, placed]) => {
+    const { stack } = await prepare(answer(PROXIED, hosts(...lines, ...MEMBERS)));
+    expect(stack.programs?.map(({ host }) => host)).toEqual(placed);
+  });
+
+  it('chooses the route', async () => {
+    const files = { ...PROXIED, 'pgbouncer.ini': pooler('host=127.0.0.1 port=5000') };
+    const { rows } = await prepare(answer(files, 'cluster:\n  writes: haproxy:5000 -> leader\n'));
+    expect(rows.at(-2)).toBe('writes: HAProxy :5000 → leader');
+  });
+
+  it.for([
+    [hosts('db1: [patroni, etdc]'), ':3:5: expected a program, got etdc'],
+    [hosts('db1: patroni'), ':3:5: expected a list of the programs on db1'],
+    [hosts('db1: [patroni]', ...MEMBERS), ':3:5: expected Patroni on db1, db2, db3, as your files have it, got db1'],
+    [
+      hosts('db1: [patroni]', 'db2: [patroni]', 'db3: [patroni, haproxy]', ...MEMBERS),
+      ':5:5: expected a program that your files configure, got HAProxy',
+    ],
+    [hosts('db1: [patroni]', 'db2: [patroni]', 'db3: [patroni]', 'a: [etcd]'), ':6:5: expected etcd on'],
+    ['cluster:\n  write: leader\n', ':2:3: expected hosts, addresses, writes, reads below cluster, got write'],
+    ['cluster:\n  writes: haproxy:5000\n', ':2:3: expected a route that your files make'],
+    ['cluster:\n  addresses: { db9: 192.0.2.9 }\n', ':2:16: expected the host of a Patroni node, got db9'],
+  ])('is refused with its place: %#', async ([block, message]) => {
+    await expect(prepare(answer(BASE, block!))).rejects.toThrow(`audit-answers.yaml${message}`);
+  });
+
+  it.for(['--nodes: 3\n', 'node-count: there are three nodes\ncluster: a part of that name\n'])(
+    'leaves the stored answer %j in force',
+    async (stored) => {
+      expect((await prepare(answer(nodes(THREE_MEMBERS, [1]), stored))).questions).toEqual([]);
+    },
+  );
+});
+
+it('advises the line for an option that an error names as data', async () => {
+  const folder = writeTree({ 'db1.yml': node(1, THREE_MEMBERS).replace('ttl: 30', 'ttl: $TTL') });
+  await expect(resolveChoices({ config: [folder] })).rejects.toMatchObject({
+    hint: expect.stringContaining(`${join(folder, 'audit-answers.yaml')}:\n  --env-file: FILE`),
+  });
+});
