@@ -32,8 +32,7 @@ export function deriveTwin(source: Source, deployment: LoadedDeployment, finding
   const found = [
     ...unusedOfEnv(given.envFiles, parsed.patroni.envOfNodes, texts),
     ...overruledVersions(given.releases, nodes.releases),
-    ...source.differences,
-    ...findings.changes.filter((change) => !isAnswered(change, source)),
+    ...[...source.differences, ...findings.changes].filter((change) => !isAnswered(change, source)),
   ];
   const keys = Object.assign(
     {},

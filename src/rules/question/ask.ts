@@ -75,7 +75,8 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
 
 /** Returns one question for each name and reason among these parts. Unread parts with one reason and step share theirs. */
 export function askAboutParts(parts: readonly UntestedPart[], question: Question): OpenQuestion[] {
-  const isShared = (part: UntestedPart): boolean => [askUnread, askUndeployed].includes(chooseAsk(part));
+  const isShared = (part: UntestedPart): boolean =>
+    [askUnread, askUndeployed, askAboutDocument].includes(chooseAsk(part));
   const keyOf = (part: UntestedPart): string =>
     JSON.stringify([part.why, isShared(part) ? [part.option, part.changesSettings, !part.file] : part.name]);
   return [...Map.groupBy(parts, keyOf).values()].flatMap((same) => {
@@ -94,6 +95,7 @@ export function askAboutParts(parts: readonly UntestedPart[], question: Question
 }
 
 function chooseAsk(part: UntestedPart): Ask {
+  if (part.guess === 'route') return askAboutDocument;
   if (part.kind === 'assumed' && part.file !== undefined) return askUndeployed;
   if (part.kind === 'assumed') return ASSUMPTIONS[part.name] ?? askAssumed;
   if (part.kind !== 'unread' || isLeftOut(part)) return askUntested;
@@ -157,6 +159,14 @@ function askUndeployed(subject: Subject, question: Question): OpenQuestion {
     text: `Do applications connect through a program that runs with ${subject.named}? Your project does not deploy it.`,
     ifSo: supplyUnread(subject, question, subject.files),
     ifNot: accept(subject.names, 'no application connects that way', question),
+  };
+}
+
+function askAboutDocument({ names, named, option }: Subject, question: Question): OpenQuestion {
+  return {
+    text: `Do applications connect through a proxy that ${named} describes? The test cluster has none.`,
+    ifSo: state(option, question) ?? readCluster(option),
+    ifNot: accept(names, 'no application connects that way', question),
   };
 }
 

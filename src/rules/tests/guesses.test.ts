@@ -146,6 +146,18 @@ describe('members whose names are not those of the nodes', () => {
   });
 });
 
+describe('a document with the settings of a proxy', () => {
+  const files = { ...nodes(THREE_MEMBERS), 'README.md': `# Install\n\nWrite this file:\n\n~~~\n${proxy()}~~~\n` };
+
+  it.for<[string, Tree, number]>([
+    ['no proxy', files, 1],
+    ['the file of a proxy', { ...files, 'haproxy.cfg': proxy() }, 0],
+    ['a stated route', answer(files, 'cluster:\n  writes: leader\n'), 0],
+  ])('beside %s is asked about or not', async ([, tree, count]) => {
+    expect((await prepare(tree)).questions).toHaveLength(count);
+  });
+});
+
 function project(more: Tree, services: string, announces = 'db1'): Tree {
   const ofNodes = [1, 2, 3].map((n) => `  db${n}: { build: ., volumes: ["./db${n}.yml:/etc/patroni.yml"] }\n`);
   const files = [1, 2, 3].map((n) => [

@@ -144,7 +144,7 @@ function explainNoCluster({ plans, inventories }: Rendering): UsageError {
   ];
   const otherwise = `Name another playbook after the folder, or ${FROM_HOSTS}`;
   if (gap?.cause === 'rival' && gap.at) {
-    const hint = `If the nodes run with that file, give ${shellQuoted(gap.at[0])} in place of the folder. Or ${FROM_HOSTS}`;
+    const hint = `In place of the folder, give the patroni.yml of each node as it runs, or ${shellQuoted(gap.at[0])} if it has only placeholders. Or ${FROM_HOSTS}`;
     return refuse([message, ...reasons].join('\n    '), hint);
   }
   const isUnmatched = result.unmatched.length > 0;

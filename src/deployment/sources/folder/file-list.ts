@@ -56,7 +56,8 @@ export interface Found {
 }
 
 /** What a file that is left may overrule, and the option that settles it. */
-export type Doubt = Pick<Change, 'affects' | 'overrules' | 'option' | 'file'> & Partial<Pick<Change, 'kind' | 'why'>>;
+export type Doubt = Pick<Change, 'affects' | 'overrules' | 'option' | 'guess' | 'file'> &
+  Partial<Pick<Change, 'kind' | 'why'>>;
 
 export type Leave = (file: { path: string }, why: string, doubt?: Doubt) => void;
 

@@ -80,7 +80,12 @@ export async function findSources(options: FileOptions): Promise<FoundSources> {
     );
   for (const file of found.files.filter(({ isNamed }) => isNamed))
     ledger.leave(file, "not a file of the cluster's programs");
-  const { left } = ledger;
+  // A document that describes a proxy matters only where the route of the applications is a guess.
+  const knowsRoute = taken.some(({ kind }) => /^(haproxy|pgbouncer|keepalived|vipManager)$/.test(kind));
+  const left = ledger.left.map((file) => ({
+    ...file,
+    doubts: file.doubts.filter(({ guess }) => !knowsRoute || guess !== 'route'),
+  }));
   const unlisted = found.paths.filter((path) => !ledger.has({ path }));
   const lacksNodes = !hasNodes && left.some(hidesCluster);
   if (roots.length > 0 && url === undefined && !project && (!choice.hasCluster || lacksNodes))

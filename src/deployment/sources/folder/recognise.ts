@@ -22,7 +22,7 @@ import { findUnitProxy } from '../proxy-units.js';
 import { DRILL_OPTION } from '../../../cluster/source/facts.js';
 import { findOtherProxy } from './other-proxies.js';
 import { isPostgresConf } from './postgres-conf.js';
-import { type Doubt, type FileKind, OPTION_KEYS, raiseDoubt } from './file-list.js';
+import { askForFile, type Doubt, type FileKind, OPTION_KEYS, raiseDoubt } from './file-list.js';
 
 /**
  * Tells what a file is by a few lines that only its kind has. It parses nothing, so a broken file is known too, and its
@@ -39,10 +39,11 @@ function detectKind(file: Sample): FileKind | 'stack' | undefined {
 /** Spares nearly all files of a large repository the closer look. */
 const ANY_SIGN =
   /^[ \t]*(["']?(scope|restapi|bootstrap|postgresql|loop_wait|ttl|topology|ip)["']? *:|global|defaults|listen|frontend|backend|\[(pgbouncer|databases)\]|%include)|^[ \t]*\{|vrrp_instance|etcd|trigger-|VIP_|-urls|initial-cluster|heartbeat-interval|election-timeout/im;
+const PROXY_INSIDE = /^[ \t]*(trigger-key:|option httpchk|vrrp_instance\s|listen_port *=)/m;
 /** The signs that a script or a document has a program's settings in it. */
 const SETTINGS_INSIDE: readonly [FileKind, RegExp][] = [
   ['patroni', /^[ \t]*(restapi|loop_wait):|(sed -i.{0,200}|(tee|>) ?\S{0,80})patroni[\w/-]{0,80}\.ya?ml/m],
-  ['haproxy', /^[ \t]*(trigger-key:|option httpchk|vrrp_instance\s|listen_port *=)/m],
+  ['haproxy', PROXY_INSIDE],
   ['etcd', /(initial-cluster|INITIAL_CLUSTER)[=: ].*=http/],
 ];
 const SCRIPT = /\.(sh|bash|ps1|tf|nomad|hcl|nix)$|dockerfile|vagrantfile|cloud-?init|user-?data/;
@@ -104,9 +105,11 @@ export function recognise(name: string, text: string): Recognition {
   if (/^patroni[\w-]*\.ya?ml$/.test(name) && isBrokenYaml(text)) return { kind: 'patroni' };
   const [inside] = SETTINGS_INSIDE.find(([, sign]) => sign.test(text)) ?? [];
   const isScript = SCRIPT.test(name) || /^#(!.*sh\b|cloud-config)/.test(text);
-  if (inside)
-    return { why: 'a script or a document with settings in it', doubt: isScript ? raiseDoubt(inside) : undefined };
-  return undefined;
+  if (!inside) return undefined;
+  const ofRoute = PROXY_INSIDE.test(text)
+    ? { ...raiseDoubt('haproxy'), option: askForFile('haproxy'), guess: 'route' as const }
+    : undefined;
+  return { why: 'a script or a document with settings in it', doubt: isScript ? raiseDoubt(inside) : ofRoute };
 }
 
 /** Whether a user would expect to be told that a file of this name was not read. */

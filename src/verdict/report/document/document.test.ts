@@ -127,3 +127,8 @@ it('shows each limit beside its measurement in every form, the missed ones first
   ];
   for (const text of forms) expect(text).toMatch(/is-fail.*15s.*22 s.*is-inconclusive.*is-pass/s);
 });
+
+it('keeps the lines and the indentation of code in a row', () => {
+  const markdown = blocksToMarkdown({ rows: [['Answer', { code: ['cluster:', '  writes: <leader>'] }]] });
+  expect(String(markdown)).toContain('<pre>cluster:<br>  writes: &lt;leader&gt;</pre>');
+});

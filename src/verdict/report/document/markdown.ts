@@ -83,9 +83,15 @@ function oneCell(block: Block): string {
     if ('text' in part) return inline(part).trim();
     if ('rows' in part) return part.rows.map(([label, value]) => `${escape(label)} ${oneCell(value)}`);
     if ('title' in part) return `${inline(part.title)}: ${oneCell(part.blocks)}`;
-    throw new TypeError('a cell can hold only text, rows and sections');
+    if ('code' in part) return `<pre>${part.code.map(keepIndent).join('<br>')}</pre>`;
+    throw new TypeError('a cell can hold only text, code, rows and sections');
   });
   return lines.join('<br>');
+}
+
+function keepIndent(line: string): string {
+  const text = line.trimStart();
+  return ' '.repeat(line.length - text.length) + escape(text);
 }
 
 /** Its first characters must not begin a list or a rule. */
