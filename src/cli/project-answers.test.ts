@@ -191,8 +191,8 @@ it('validate says once, beside its scenarios, what is assumed and which timers P
   const folder = writeTree({ 'patroni.yml': sampleText('db1.yml').replace(/ttl: \d+/, 'ttl: 15') });
   await validateCommand({ files: ['leader-kill', 'switchover'], config: [folder] });
   const text = write.mock.calls.map(([one]) => String(one)).join('');
-  expect(text.match(/runs as 20 s/g)).toHaveLength(1);
-  expect(text).toContain('Assumed: ');
+  expect(text.match(/Patroni runs ttl.* as 20 s/g)).toHaveLength(1);
+  expect(text).toContain('(? marks a guess)');
 });
 
 describe.runIf(hasCompose)('the summary of a project', () => {
@@ -201,12 +201,12 @@ describe.runIf(hasCompose)('the summary of a project', () => {
 
   it.each([17, 13])("says that Patroni's version is assumed where the files tell only PostgreSQL %i", async (major) => {
     const tree = composeProject(all(replace('${NODE_IMAGE:-own-database}', `postgres:${major}`), drop('bin_dir')));
-    expect(await summarize(tree)).toMatch(new RegExp(`Patroni [\\d.]+ \\(assumed\\) and PostgreSQL ${major}\n`));
+    expect(await summarize(tree)).toMatch(new RegExp(`Patroni [\\d.]+\\?, PostgreSQL ${major}\n`));
   });
 
   it("says that PostgreSQL's version is assumed where only Patroni's is known", async () => {
     const answers = { 'audit-answers.yaml': '--running patroni: 4.0.7\n' };
     const text = await summarize({ ...composeProject(drop('bin_dir')), ...answers });
-    expect(text).toMatch(/Versions: Patroni 4.0.7 and PostgreSQL \d+ \(assumed\)\n/);
+    expect(text).toMatch(/Patroni 4.0.7, PostgreSQL \d+\?\n/);
   });
 });

@@ -81,7 +81,7 @@ export class Hosts {
   /** The hosts on which the user's answers have the program of a loose file. Undefined: its source or a guess decides. */
   listStated({ program, host }: Launch): string[] | undefined {
     const { stated } = this;
-    if (!stated || host) return undefined;
+    if (!stated?.list(program).length || host) return undefined;
     return stated.list(program).map((name) => {
       const standIn = stated.findStandIn(name) ?? this.reached({ name });
       if (!stated.names.has(standIn)) stated.names.set(standIn, name);

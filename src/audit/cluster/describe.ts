@@ -3,6 +3,8 @@ import { NO_HTTP_CHECK } from '../../cluster/components/haproxy/health-check.js'
 import { useOf, type Listener } from '../../cluster/components/haproxy/listeners.js';
 import { usedDcsSection } from '../../cluster/components/patroni/node-config.js';
 import { listProgramsOnMachine, CLOSED_PORT, type Address, type NodeLayout } from '../../cluster/topology/layout.js';
+import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
+import { tabulateImport } from '../../deployment/table/tabulate.js';
 import type { Warning } from '../../rules/rule.js';
 import { assumptionsOf } from '../../rules/weigh/assumptions.js';
 import { findDeployment, labelOf, type Input } from '../../deployment/input/input.js';
@@ -37,6 +39,8 @@ export interface ClusterPicture {
   /** The hops of a write. Absent in the result of `drill`. */
   way?: Hop[];
   assumptions: string[];
+  /** Absent for a stack file. */
+  table?: ClusterTable;
 }
 
 const USUAL_DCS_SIZE = 3;
@@ -68,7 +72,13 @@ export function describeCluster(input: Input, warnings: readonly Warning[] = [])
     ...warnings.flatMap(({ assumption }) => assumption ?? []),
     ...assumptionsOf(listDifferences(input)),
   ];
-  return { hosts, entries, way: hopsOf(input, warnings), assumptions };
+  return {
+    hosts,
+    entries,
+    way: hopsOf(input, warnings),
+    assumptions,
+    ...(input.imported && { table: tabulateImport(input.imported) }),
+  };
 }
 
 function programOf(program: string, input: Input): ClusterHost['programs'][number] {

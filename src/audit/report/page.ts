@@ -1,3 +1,4 @@
+import { listTableRows } from '../../cluster/topology/cluster-table.js';
 import { SEVERITIES, type Severity } from '../../deployment/fix.js';
 import { differencesSection } from '../../verdict/report/differences.js';
 import {
@@ -114,6 +115,7 @@ function clusterSection(result: AuditResult): Block {
   if (!cluster) return false;
   const { assumptions } = cluster;
   const blocks: Block = [
+    cluster.table !== undefined && { rows: listTableRows(cluster.table) },
     drawCluster(cluster),
     {
       only: ['markdown', 'terminal'],

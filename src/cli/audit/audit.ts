@@ -23,6 +23,7 @@ import { log } from '../run/run-progress.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { tabulateCluster } from '../../deployment/table/tabulate.js';
 import { summarizeConfig } from '../run/config-summary.js';
+import { namePaths } from '../../deployment/input/read-config.js';
 import { addAnswers } from '../../deployment/input/answers.js';
 import { type AuditCommandOptions, requestOf } from './request.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
@@ -53,7 +54,7 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
     (files) => printFileList(files, options.verbose),
   );
   if (input.imported) await checkProxyFiles(input.imported, input.stack, usesEngine);
-  const shown = { ...input.stack, file: options.paths?.join(', ') ?? input.stackFile?.path };
+  const shown = { ...input.stack, file: (options.paths && namePaths(options.paths)) ?? input.stackFile?.path };
   log(summarizeConfig({ stack: shown }, await tabulateCluster(input), await resolveStack(input.stack)));
   const fitted = usesEngine ? await fittedToEngine(input) : input;
   const names = listUntestedParts(fitted).map(({ name }) => name);

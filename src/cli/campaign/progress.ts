@@ -49,7 +49,7 @@ export async function makeReporter(
   const progress = new Progress(runs * cells.length, options, done);
   const each = formatCount(runs, 'round');
   const all = cells.length > 1 ? `${cells.length} combinations of settings, ${each} each` : each;
-  await logWhatFilesSay(cells);
+  await logWhatFilesSay(cells, { isBrief: true });
   log(`${scenario}: ${title}, ${all}${done > 0 ? `, ${done} of them made before` : ''}`);
   return {
     openView: ({ cell, plan }) =>

@@ -2,7 +2,7 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { validateCommand } from './validate.js';
+import { validateAsRun, validateCommand } from './validate.js';
 
 describe('validate', () => {
   it('says of a right one that it is', async () => {
@@ -10,6 +10,11 @@ describe('validate', () => {
       exitCode: 0,
       stdout: 'leader-kill: ok, The leader dies\n',
     });
+  });
+
+  it('selects scenarios as run does, and takes its other options', async () => {
+    const { exitCode, stdout } = await validateAsRun([], { tag: 'core', out: 'reports', seed: 1, json: false });
+    expect([exitCode, stdout.match(/: ok, /g)?.length]).toEqual([0, 4]);
   });
 
   it('tells the errors of every file and goes on', async () => {

@@ -46,11 +46,10 @@ function applyStated(source: Source, stated: StatedCluster): Source {
   const hops = writes && [...writes, ...(reads ?? [])].map(({ program }) => program);
   const isUsed = ({ program }: Launch): boolean => {
     if (program === 'patroni' || program === 'etcd') return true;
+    if (hops?.includes(program)) return true;
     if (hosts?.every(({ programs }) => !programs.includes(program))) return false;
     // A PgBouncer beside a node may be on no route, and keepalived may move a further address beside vip-manager's.
-    return (
-      !hops || program === 'pgbouncer' || hops.some((one) => one === program || (isMover(one) && isMover(program)))
-    );
+    return !hops || program === 'pgbouncer' || hops.some((one) => isMover(one) && isMover(program));
   };
   const left = source.launches.filter((launch) => !isUsed(launch));
   const unused = left.map(({ program, files }): Change => {
@@ -73,6 +72,7 @@ function applyStated(source: Source, stated: StatedCluster): Source {
     ...source,
     stated: { ...source.stated, ...stated },
     launches,
+    unstated: [...(source.unstated ?? []), ...left.map(({ program }) => program)],
     entry: entry ?? source.entry,
     via: hasPort ? [writePort, readPort ?? []].flat().map(String) : source.via,
     nodeCount: hosts ? listStatedHosts(hosts, (program) => program === 'patroni').length : source.nodeCount,

@@ -107,6 +107,8 @@ export interface Source {
   /** The program that the applications connect to, as the user has stated it. */
   entry?: 'haproxy' | 'pgbouncer' | undefined;
   stated?: StatedCluster | undefined;
+  /** The programs that have a file, and that the answers leave out. */
+  unstated?: readonly string[] | undefined;
   /** The voting members of Consul or ZooKeeper, which have no launches. */
   dcsHosts?: readonly SourceHost[] | undefined;
   /** The agents of Consul whose whole configuration was read. */

@@ -62,9 +62,18 @@ export async function readConfig(
   else
     for (const { why } of await checkOwnHaproxy(imported, chooseReleases(stack, options.chosen), options.log))
       options.log(why);
-  const file = paths.map((path) => (/^[./]+$/.test(path) ? `${basename(resolve(path))}/` : path)).join(', ');
   const places = listPlaces(imported, stack);
-  return { stack: { ...stack, file, places }, imported, running: imported.running, answersFile: given.answersFile };
+  return {
+    stack: { ...stack, file: namePaths(paths), places },
+    imported,
+    running: imported.running,
+    answersFile: given.answersFile,
+  };
+}
+
+/** The current folder is shown by its name. */
+export function namePaths(paths: readonly string[]): string {
+  return paths.map((path) => (/^[./]+$/.test(path) ? `${basename(resolve(path))}/` : path)).join(', ');
 }
 
 async function looksLikeOurs(path: string): Promise<boolean> {

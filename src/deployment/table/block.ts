@@ -31,9 +31,12 @@ export function formatHops(hops: readonly RouteHop[]): string[] {
   return hops.map(({ program, port }) => (port === undefined ? program : `${program}:${port}`));
 }
 
+export function formatRoute({ hops, to }: TableRoute): string {
+  return [...formatHops(hops), to].join(' -> ');
+}
+
 /** Returns the block that states this table. A comment marks each line that has a guess. */
 export function formatBlock({ hosts, writes, reads }: ClusterTable): string {
-  const formatRoute = ({ hops, to }: TableRoute): string => [...formatHops(hops), to].join(' -> ');
   const addresses = hosts.flatMap(({ name, address }) => (address ? [[name, address.value] as const] : []));
   const document = new Document({
     [BLOCK_KEY]: {

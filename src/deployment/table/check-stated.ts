@@ -43,7 +43,9 @@ function compareHosts({ hosts }: StatedCluster, table: ClusterTable, { source }:
     );
     if (wanted.join() === actual.join()) return [];
     const [title, key] = [nameProgram(program), wanted[0] === undefined ? 'hosts' : `hosts.${wanted[0]}`];
-    const hasFile = source.launches.some((launch) => launch.program === program);
+    // A program that only a route names keeps its guessed hosts.
+    if (wanted.length === 0 && program !== 'patroni' && !isDcs(program)) return [];
+    const hasFile = source.unstated?.includes(program) || source.launches.some((launch) => launch.program === program);
     // A proxy that is on no route of the load does not run in the test cluster.
     if (hasFile && !isDcs(program) && program !== 'patroni' && actual.every((name) => wanted.includes(name))) {
       if (actual.length === 0 || program === 'pgbouncer') return [];

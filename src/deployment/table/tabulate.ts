@@ -112,7 +112,7 @@ export function isNamedMember(member: string, { legend, deployment }: ImportedSt
 /** `ids` are the stand-ins on its host. */
 function isGuessed({ program, host }: Host['programs'][number], ids: readonly string[], from: Understood): boolean {
   const { deployment, imported } = from;
-  if (imported?.deployment.statedHosts) return false;
+  if (imported?.deployment.statedHosts?.list(program).length) return false;
   if (program === 'patroni') return hasGuess(from, 'nodes') && host !== 'patroni1';
   if (program === 'dcs') {
     const isBeside = ids.some((id) => id.startsWith('patroni'));

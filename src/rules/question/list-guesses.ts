@@ -1,10 +1,10 @@
 import { CLUSTER_OPTION } from '../../cluster/source/facts.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 import { formatList } from '../../deployment/describe.js';
-import { formatBlock } from '../../deployment/table/block.js';
+import { formatBlock, formatRoute } from '../../deployment/table/block.js';
 import { tabulateImport } from '../../deployment/table/tabulate.js';
 import type { FileDoubt } from '../../scenario/file/files-say.js';
-import { showsIn } from '../weigh/failure.js';
+import { showsIn, wouldFail } from '../weigh/failure.js';
 import type { Alternatives } from '../weigh/standard.js';
 import type { Question } from './question.js';
 
@@ -26,9 +26,17 @@ export function askAboutGuesses(doubts: readonly FileDoubt[], question: Question
   const reason = [subjects && `Your files do not tell ${subjects}.`, ...reasons].filter(Boolean).join(' ');
   const file = input.answersFile ?? ANSWERS_FILE;
   const verb = input.imported.source.stated ? `put it in place of the one in ${file}` : `add it to ${file}`;
-  const ifSo = { text: `Correct this block, and ${verb}:`, line: formatBlock(tabulateImport(input.imported)) };
+  const table = tabulateImport(input.imported);
+  const otherRoutes = open
+    .flatMap(({ routes = [] }) => routes)
+    .filter(({ writes }) => formatRoute(writes) !== formatRoute(table.writes))
+    .map(({ writes, reads }) => `  # or writes: ${formatRoute(writes)}\n  #    reads: ${formatRoute(reads)}`);
+  const line = [formatBlock(table), ...new Set(otherRoutes)].join('\n');
+  const ifSo = { text: `Correct this block, and ${verb}:`, line };
+  // A certain miss stands whatever the guess has added to the outage.
+  const isMissed = warnings.some((one) => !one.restsOn && wouldFail(one, 'rto', standard, [failure]));
   const ofWarnings = warnings
-    .filter(({ restsOn }) => restsOn?.option === CLUSTER_OPTION)
+    .filter(({ restsOn }) => !isMissed && restsOn?.option === CLUSTER_OPTION)
     .flatMap(({ symptoms = [] }) => symptoms.filter((one) => showsIn(failure, one)).map(({ harm }) => harm));
   return [
     {

@@ -204,6 +204,20 @@ describe('a Compose project', () => {
     expect(warnings.map(({ about }) => about)).toContain('announces-proxy');
   });
 
+  it.for([
+    ['3.0', false],
+    ['2.9', false],
+    ['3.0.11', true],
+  ] as const)('with the tag haproxy:%s has the bug of frozen connections: %s', async ([tag, hasBug]) => {
+    const files = project({}, '');
+    const { stack, warnings } = await prepare({
+      ...files,
+      'compose.yaml': files['compose.yaml']!.replace('haproxy:3.0', `haproxy:${tag}`),
+    });
+    const fix = warnings.find(({ rule }) => rule.endsWith('frozen-connections'))?.fix;
+    expect([stack.settings.haproxyWorkaround === false, fix !== undefined]).toEqual([hasBug, hasBug]);
+  });
+
   it('has its services on the machines of the answers', async () => {
     const block = hosts('db1: [patroni, haproxy]', 'db2: [patroni]', 'db3: [patroni]', 'etcd: [etcd]');
     const { stack } = await prepare(answer(project({}, ''), block));

@@ -2,6 +2,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { findForegone } from '../../verdict/report/result/before-run.js';
 import { parse, stringify } from 'yaml';
 import { describeForegone } from '../../cli/run/foregone.js';
 import { resolveChoices } from '../../commands/request/choices.js';
@@ -302,7 +303,10 @@ describe('a question', () => {
 
   it('is not asked about the number of nodes if the limit is missed with any number', async () => {
     const file = join(write(drop('synchronous_mode_strict')), 'db1.yml');
-    expect((await prepare(file, { rtoMs: 15_000 })).filesSay.doubts.flatMap(({ affects }) => affects)).toEqual([]);
+    expect(findForegone(await prepare(file, { rtoMs: 15_000 }))).toMatchObject({
+      verdict: 'likely-fail',
+      questionCount: 0,
+    });
   });
 
   it('about an unread file comes with the fix of the failure that its answer would leave', async () => {
@@ -418,22 +422,20 @@ describe('a question', () => {
   });
 
   it.each([
-    ['If so', 'pass', []],
-    ['If not', 'fail', ['pooler-fixed-node']],
+    ['haproxy:5000', 'pass', []],
+    ['pgbouncer:6432', 'fail', ['pooler-fixed-node']],
   ])(
     "asks for the applications' port if PgBouncer bypasses HAProxy, and decides: %s",
-    async (label, verdict, rules) => {
+    async (entry, verdict, rules) => {
       const folder = write();
       writeFileSync(join(folder, 'pgbouncer.ini'), pooler('host=192.0.2.11 port=5432'));
       const asked = await run(folder);
       expect(asked.result).toMatchObject({
         verdict: 'inconclusive',
-        questions: [
-          { at: ['pgbouncer.ini:2'], ifSo: { line: '--entry: haproxy' }, ifNot: { line: '--entry: pgbouncer' } },
-        ],
+        questions: [{ ifSo: { line: expect.stringContaining('# or writes: pgbouncer:6432 -> leader') } }],
       });
-      expect(asked.text).toMatch(/HAProxy's port 5000.* not .*PgBouncer's port 6432/);
-      answer(folder, asked, label);
+      const block = asked.result.questions[0].ifSo.line.replaceAll('haproxy:5000', entry);
+      writeFileSync(join(folder, 'audit-answers.yaml'), block);
       const { result } = await run(folder);
       expect([result.verdict, listMistakes(result).map(({ rule }) => rule)]).toEqual([verdict, rules]);
     },

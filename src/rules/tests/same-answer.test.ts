@@ -51,6 +51,8 @@ const OF_OTHER_FAILURES: Readonly<Record<string, string>> = {
 };
 /** The audit estimates their outage. In a run the measured worst case decides, and the flawless history has quick checks. */
 const ESTIMATED = ['rise-slow'];
+/** A guess decides only another failure than a dead leader. */
+const GUESSED = ['one-etcd-listed'];
 const UNDECIDED = ['standby-cluster', 'bootstrap-differs'];
 
 /**
@@ -68,7 +70,9 @@ it.each(ONE_OF_EACH)('%s gets the same answer from run as from the audit', async
   const input = await readInput(writeCluster(createFolder(), variation));
   const answers = objectivesOf(await planAudit(input, objectives), [], true);
   const isOpen = answers.some(({ untested }) => untested !== undefined);
-  expect(answers.some(({ state }) => state === 'missed') ? 'fail' : isOpen ? 'inconclusive' : 'pass').toBe(verdict);
+  expect(answers.some(({ state }) => state === 'missed') ? 'fail' : isOpen ? 'inconclusive' : 'pass').toBe(
+    GUESSED.includes(name) ? 'inconclusive' : verdict,
+  );
   expect(await askRun('leader-kill', input, objectives)).toBe(other || ESTIMATED.includes(name) ? 'pass' : verdict);
   // The audit predicts a harm there, which a flawless history lacks.
   if (other) expect(await askRun(other, input, objectives)).toBe('inconclusive');
@@ -171,7 +175,7 @@ describe('run --config', () => {
     const ask = async (variation: Variation) =>
       judge(await prepare('leader-kill', join(write(variation), 'db1.yml')), FLAWLESS);
     const { verdict, cause } = await ask({});
-    expect([verdict, cause]).toEqual(['inconclusive', expect.stringContaining('`--nodes: N`')]);
+    expect([verdict, cause]).toEqual(['inconclusive', expect.stringContaining('missed with 2 nodes')]);
     expect((await ask({ change: drop('synchronous_mode_strict') })).verdict).toBe('pass');
   });
 

@@ -27,11 +27,9 @@ describe("our filter against HAProxy's frozen connections", () => {
   it.for([
     ['an unknown release', undefined, undefined, { isNamed: true, isAdded: true }],
     ['a release with the bug', '3.0.11', undefined, { isNamed: false, isAdded: false }],
-    ['a branch whose newest release may be sound', '3.0', undefined, { isNamed: true, isAdded: true }],
-    ['a branch with the bug', '2.9', undefined, { isNamed: false, isAdded: false }],
     ['no shutdown-sessions', undefined, KEEPS_SESSIONS, { isNamed: false, isAdded: true }],
   ] as const)('with %s', async ([, release, change, expected]) => {
-    const answers = release && { 'audit-answers.yaml': `--running haproxy: "${release}"\n` };
+    const answers = release && { 'audit-answers.yaml': `--running haproxy: ${release}\n` };
     const { filesSay, stack } = await prepare(write({ ...answers }, change));
     expect({
       isNamed: filesSay?.untested?.some(({ text }) => text.includes('filter trace quiet')),

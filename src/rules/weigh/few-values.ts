@@ -17,6 +17,8 @@ import { bootstrapConfig } from '../../cluster/components/patroni/node-config.js
 import { scalarText } from '../../cluster/components/patroni/values.js';
 import { GUESSES, type Unknown } from '../../deployment/table/alternatives.js';
 import { CONTRADICTED } from '../../deployment/table/check-stated.js';
+import { tabulateImport } from '../../deployment/table/tabulate.js';
+import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
 import { applySet } from './apply-set.js';
 import { formatAnyOf, formatList } from '../../deployment/describe.js';
 
@@ -30,6 +32,7 @@ interface Outcome {
   isOpen: boolean;
   /** The names of the twin's untested parts. */
   parts: string[];
+  table: ClusterTable;
 }
 
 function defineRelease(program: 'etcd' | 'patroni', title: string, releases: readonly string[]): Unknown {
@@ -153,6 +156,7 @@ async function judgeEach({ option, listValues }: Unknown, input: Input, objectiv
         standard,
         warnings: warnings.map((one) => ({ ...one, accepted: input.accepted?.[one.about] })),
         isOpen: listDependent(own, warnings, option).length > 0,
+        table: tabulateImport(imported),
         parts: listOpenParts(own).map(({ name }) => name),
       });
     } catch (error) {
@@ -190,7 +194,7 @@ function restOnGuess(warning: Warning, subject: string, outcomes: readonly Outco
   return { ...warning, restsOn, fix: undefined, whyNoFix: `It rests on a guess about ${subject}.` };
 }
 
-/** Unlike another unknown, a guess stays open wherever its values differ, since a run can overturn an estimate. */
+/** A guess stays open where its values differ and share only an estimate, since a run can overturn that. */
 function compareGuesses(
   objective: ObjectiveName,
   { option, guess, describe }: Unknown,
@@ -211,7 +215,9 @@ function compareGuesses(
     outcomes.filter((one) => listOwn(one).length > 0 === isWorse),
   );
   const name = (some: readonly Outcome[]): string => describe(some.map(({ value }) => value));
-  const common = { option, objective, subject: guess?.subject };
+  const common = { option, objective, subject: guess?.subject, routes: outcomes.map(({ table }) => table) };
+  const isCertain = (one: Warning): boolean => isCommon(one) && !one.isEstimate && !one.restsOn;
+  if (outcomes.every((one) => listRuling(one).some(isCertain))) return [{ ...common, text: undefined }];
   if (worse.length > 0) {
     const missed = `missed ${name(worse)} (${[...new Set(worse.flatMap(listOwn))].join(', ')})`;
     const met = better.some((one) => listRuling(one).length === 0) ? `met ${name(better)}, and ` : '';

@@ -1,5 +1,6 @@
 import type { NextStep } from '../../cluster/source/origin.js';
 import type { Change, ClusterPart } from '../../cluster/topology/changes.js';
+import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
 import type { Configuration, Promises } from '../../verdict/hazards/promises.js';
 import type { Objectives, Warning } from '../rule.js';
 
@@ -14,6 +15,8 @@ export interface Alternatives {
   text: string | undefined;
   /** Of a guess in the table of the cluster: what the files do not tell. */
   subject?: string | undefined;
+  /** Of such a guess: the routes with each of its values. */
+  routes?: readonly Pick<ClusterTable, 'writes' | 'reads'>[];
   /** Of such a guess: how much longer another value makes the outage of a dead leader. */
   longer?: { ms: number; text: string } | undefined;
 }

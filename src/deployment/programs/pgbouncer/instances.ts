@@ -75,7 +75,7 @@ export function resolveInstances(sources: readonly PgbouncerSource[], context: C
   return instances;
 }
 
-/** Leaves out a PgBouncer that leads to the port for reads, if another one leads to that for writes. */
+/** Leaves out a PgBouncer that leads to the port for reads, if another one does not. */
 function takesWrites(source: PgbouncerSource, all: readonly PgbouncerSource[], context: Context): boolean {
   const { haproxy, programs } = context;
   const findUse = (one: PgbouncerSource): string | undefined => {
@@ -84,7 +84,7 @@ function takesWrites(source: PgbouncerSource, all: readonly PgbouncerSource[], c
     const listener = write && listenerAt(write, context);
     return listener && (listener === haproxy.write ? 'write' : useOf(listener));
   };
-  if (findUse(source) !== 'read' || !all.some((one) => findUse(one) === 'write')) return true;
+  if (findUse(source) !== 'read' || all.every((one) => findUse(one) === 'read')) return true;
   // A virtual IP sends the same clients to either host, so there the port is a mistake.
   const isTwin = all.some((one) => findUse(one) === 'write' && one.listens.port === source.listens.port);
   if (isTwin && hostsWith(programs, ...MOVERS).length > 1) return true;
@@ -93,7 +93,7 @@ function takesWrites(source: PgbouncerSource, all: readonly PgbouncerSource[], c
     was: 'a further PgBouncer',
     why: "left out: it leads to HAProxy's port for reads, which the load uses directly",
     kind: 'left-out',
-    affects: 'way',
+    affects: 'reads',
     name: 'pgbouncer-for-reads',
     otherRoute: 'a further PgBouncer',
   });

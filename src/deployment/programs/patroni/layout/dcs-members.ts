@@ -104,12 +104,12 @@ export function takeDcsMembers(
     if (host !== undefined) standIns.names[`dcs${index + 1}`] ??= host;
   const isPinned = network.machines.every(({ launch }) => launch?.host?.machine);
   const unplaced = members.filter(
-    ({ host, beside }) => !beside && !isOwnHost(host) && !(isPinned && pinned.some((one) => isSameHost(one, host))),
+    ({ host, beside }) => !beside && !(isPinned && pinned.some((one) => isSameHost(one, host))),
   );
-  if (unplaced.some(({ host }) => isIP(host) === 0 || !network.machines.every(hasIp)))
+  if (!stated && unplaced.some(({ host }) => isIP(host) === 0 || !network.machines.every(hasIp)))
     findings.assume('hosts of the DCS', 'its own, where a member has neither the address nor the name of a node', {
       ...PREMISE,
-      guess: 'dcs-hosts',
+      ...(!unplaced.every(({ host }) => isOwnHost(host)) && { guess: 'dcs-hosts' }),
     });
   const listed = new Map<string, Address[]>();
   for (const listing of listings.filter(({ key }) => key !== RAFT)) {
