@@ -16,6 +16,7 @@ import { pinPatroniSource } from '../../infra/images/patroni-source.js';
 import { forgetLab } from '../../targets/lab/files.js';
 import { newRunOwner, reasonToLeave, runLabelOf } from '../../infra/docker/labels.js';
 import { composeProjectOf, removeStack } from '../../targets/stack/stack.js';
+import { tabulateCluster } from '../../deployment/table/tabulate.js';
 import { NoClusterError } from '../../targets/stack/no-cluster.js';
 import { locateProblems } from '../../run/stack/locate-problems.js';
 import { bringUpWatched } from '../../run/stack/start-stack.js';
@@ -74,13 +75,16 @@ export interface UpCommandOptions extends KeptOptions {
  * its own number where that is free.
  */
 export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
-  const { stack: named, userOptions, expect, filesSay } = await chooseStack(options);
+  const { stack: named, userOptions, expect } = await chooseStack(options);
   const [typed, chosen] = [formatStackOptions(maskOptions(options)), await pinOptions(options)];
   // The user, or a run that attaches, may run any command on it.
   const { topology, settings } = await resolveStack(isolateByDefault(named));
   (await dumpNeedsOf(named)).warnings.forEach(notify);
   if (named.background) notify('left out: the background load, which lasts only as long as a run');
-  if (named.changes) notify(summarizeConfig({ stack: named, userOptions }, filesSay?.cluster, { topology, settings }));
+  if (named.changes)
+    notify(
+      summarizeConfig({ stack: named, userOptions }, await tabulateCluster({ stack: named }), { topology, settings }),
+    );
   const [problem] = versionProblems({ settings, topology });
   if (problem) throw new UsageError(problem.message, { code: 'SETTINGS_REFUSED' });
   const signal = interruptible(notify);

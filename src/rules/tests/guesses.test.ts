@@ -218,6 +218,15 @@ describe('a Compose project', () => {
     expect([stack.settings.haproxyWorkaround === false, fix !== undefined]).toEqual([hasBug, hasBug]);
   });
 
+  it('gets on each node the PgBouncer of a file that is given beside it', async () => {
+    const more = {
+      'haproxy.cfg': proxy((number) => `db${number}`).replaceAll(':5432', ':6432'),
+      'own.ini': pooler('host=127.0.0.1'),
+    };
+    const { rows } = await prepare(answer(project(more, ''), '--pgbouncer: own.ini\n'));
+    expect(rows.slice(0, 3)).toEqual([1, 2, 3].map((number) => `db${number}: Patroni, PgBouncer?`));
+  });
+
   it('has its services on the machines of the answers', async () => {
     const block = hosts('db1: [patroni, haproxy]', 'db2: [patroni]', 'db3: [patroni]', 'etcd: [etcd]');
     const { stack } = await prepare(answer(project({}, ''), block));

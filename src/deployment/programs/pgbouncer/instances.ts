@@ -155,7 +155,9 @@ function placeSources(sources: readonly PgbouncerSource[], context: Context): Pl
   const given = all.filter((one) => isFirstOnHost(one, all, findings));
   const model = given.find(({ isBeside }) => isBeside) ?? given[0];
   const stated = model && hosts.listStated(model.launch);
-  if (!model || context.isComplete) return given;
+  // A project lists all hosts of its own programs, but not those of a file that is given beside it.
+  const isOpen = !model?.launch.host && (stated !== undefined || model?.isBeside);
+  if (!model || (context.isComplete && !isOpen)) return given;
   const isUnread = (node: string): boolean => !network.machines.some((one) => one.node === node && one.onHost);
   const wanted = stated ?? (model.launch.host ? nodes.filter((node) => model.isBeside && isUnread(node)) : model.hosts);
   const isTaken = (host: string): boolean => given.some((one) => one.host.value === host);
