@@ -32,7 +32,7 @@ const OPTIONS: Groups = {
   "TLS of Patroni's REST API:": 'cacert cert key insecure',
   'TLS of etcd:': 'dcs-cacert dcs-cert dcs-key',
   'The load:': 'rate read-only table drop duration connect-timeout statement-timeout',
-  'Output:': 'out output force interval junit sarif json events verbose help-all',
+  'Output:': 'out output force interval junit sarif json events print-cluster verbose help-all',
 };
 
 /** A list up to this length is read faster without headings. */

@@ -146,7 +146,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     )
     .addHelpText(
       'after',
-      '\nIt also takes stack files, and the other options of `run`. Without a scenario, it checks only --config.',
+      '\nIt also takes stack files, and the other options of `run`.\nWithout a scenario, it checks only --config.',
     );
   for (const option of run.options.filter(
     ({ long }) => long !== '--help-all' && validate.options.every((own) => own.long !== long),

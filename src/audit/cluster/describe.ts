@@ -4,7 +4,7 @@ import { useOf, type Listener } from '../../cluster/components/haproxy/listeners
 import { usedDcsSection } from '../../cluster/components/patroni/node-config.js';
 import { listProgramsOnMachine, CLOSED_PORT, type Address, type NodeLayout } from '../../cluster/topology/layout.js';
 import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
-import { tabulateImport } from '../../deployment/table/tabulate.js';
+import { tabulateImport } from '../../deployment/sources/table/tabulate.js';
 import type { Warning } from '../../rules/rule.js';
 import { assumptionsOf } from '../../rules/weigh/assumptions.js';
 import { findDeployment, labelOf, type Input } from '../../deployment/input/input.js';

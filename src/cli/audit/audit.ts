@@ -21,7 +21,7 @@ import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log } from '../run/run-progress.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
-import { tabulateCluster } from '../../deployment/table/tabulate.js';
+import { tabulateCluster } from '../../deployment/input/tabulate-input.js';
 import { summarizeConfig } from '../run/config-summary.js';
 import { namePaths } from '../../deployment/input/read-config.js';
 import { addAnswers } from '../../deployment/input/answers.js';

@@ -14,7 +14,7 @@ import { addAnswers } from '../../deployment/input/answers.js';
 import { printFileList } from './file-list.js';
 import { provideReleases } from '../../deployment/input/provide-releases.js';
 import { importCluster } from '../../deployment/input/read-config.js';
-import { tabulateImport } from '../../deployment/table/tabulate.js';
+import { tabulateImport } from '../../deployment/sources/table/tabulate.js';
 import { listDifferencesToStore } from '../../rules/weigh/open-guesses.js';
 import { summarizeConfig } from '../run/config-summary.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';

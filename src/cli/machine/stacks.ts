@@ -16,7 +16,7 @@ import { pinPatroniSource } from '../../infra/images/patroni-source.js';
 import { forgetLab } from '../../targets/lab/files.js';
 import { newRunOwner, reasonToLeave, runLabelOf } from '../../infra/docker/labels.js';
 import { composeProjectOf, removeStack } from '../../targets/stack/stack.js';
-import { tabulateCluster } from '../../deployment/table/tabulate.js';
+import { tabulateCluster } from '../../deployment/input/tabulate-input.js';
 import { NoClusterError } from '../../targets/stack/no-cluster.js';
 import { locateProblems } from '../../run/stack/locate-problems.js';
 import { bringUpWatched } from '../../run/stack/start-stack.js';

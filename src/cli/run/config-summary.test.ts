@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { stackFrom } from '../../scenario/file/stack-file.js';
 import { BIN_DIR_VERSION } from '../../cluster/topology/changes.js';
-import { tabulateCluster } from '../../deployment/table/tabulate.js';
+import { tabulateCluster } from '../../deployment/input/tabulate-input.js';
 import { summarizeConfig } from './config-summary.js';
 
 async function summarize(written: object, set?: string[]): Promise<string[]> {

@@ -47,7 +47,7 @@ async function printClusterBlock(options: StackOptions): Promise<CommandResult> 
   const choices = await resolveChoices(options, { log: printMessage });
   const table = choices.userOptions?.config && (await loadAlone(choices)).filesSay?.cluster;
   if (!table) throw new UsageError('expected --print-cluster with --config and the files of a cluster');
-  const { formatBlock } = await import('../../deployment/table/block.js');
+  const { formatBlock } = await import('../../deployment/answer-block.js');
   return { exitCode: ExitCode.pass, stdout: `${formatBlock(table)}\n` };
 }
 

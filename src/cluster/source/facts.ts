@@ -1,5 +1,7 @@
 import type { Change } from '../topology/changes.js';
-import { isMover } from '../topology/programs/program.js';
+import { isDcs } from '../components/dcs-models.js';
+import { PROXY_NAMES } from '../components/router-models.js';
+import { isHaproxy, isMover, isPooler } from '../topology/programs/program.js';
 import type { Launch, Source } from './source.js';
 import { listStatedHosts, type StatedCluster } from './stated-cluster.js';
 
@@ -45,11 +47,11 @@ function applyStated(source: Source, stated: StatedCluster): Source {
   const { hosts, writes, reads = writes } = stated;
   const hops = writes && [...writes, ...(reads ?? [])].map(({ program }) => program);
   const isUsed = ({ program }: Launch): boolean => {
-    if (program === 'patroni' || program === 'etcd') return true;
+    if (program === 'patroni' || isDcs(program)) return true;
     if (hops?.includes(program)) return true;
     if (hosts?.every(({ programs }) => !programs.includes(program))) return false;
     // A PgBouncer beside a node may be on no route, and keepalived may move a further address beside vip-manager's.
-    return !hops || program === 'pgbouncer' || hops.some((one) => isMover(one) && isMover(program));
+    return !hops || isPooler(program) || hops.some((one) => isMover(one) && isMover(program));
   };
   const left = source.launches.filter((launch) => !isUsed(launch));
   const unused = left.map(({ program, files }): Change => {
@@ -62,11 +64,11 @@ function applyStated(source: Source, stated: StatedCluster): Source {
     };
   });
   const [writePort, readPort] = [writes, stated.reads].map(
-    (route) => route?.find(({ program }) => program === 'haproxy')?.port,
+    (route) => route?.find(({ program }) => isHaproxy(program))?.port,
   );
   const launches = source.launches.filter(isUsed);
-  const hasPort = writePort !== undefined && launches.some(({ program }) => program === 'haproxy');
-  const entry = writes?.map(({ program }) => program).find((one) => one === 'haproxy' || one === 'pgbouncer');
+  const hasPort = writePort !== undefined && launches.some(({ program }) => isHaproxy(program));
+  const entry = writes?.flatMap(({ program }) => PROXY_NAMES.filter((name) => name === program))[0];
   const differences = source.differences.filter(({ option }) => !hosts || option !== NODES_OPTION);
   return {
     ...source,

@@ -9,7 +9,7 @@ import { refusal, type YamlSource } from '../../core/yaml/source.js';
 import { namesPlace } from '../../targets/place.js';
 import { parseEntry, parseExtraVars, parseNodes, parseRunning, parseWatchdog } from './parse-facts.js';
 import { readUserText } from '../../core/user-text.js';
-import { isBlock, parseBlock } from '../table/block.js';
+import { isBlock, parseBlock } from '../answer-block.js';
 import { readYaml } from '../../core/yaml/read.js';
 
 /** The facts in the file of answers. Each is an option, written as `--nodes: 3` or `--running etcd: 3.5.16`. */

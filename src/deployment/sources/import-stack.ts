@@ -6,7 +6,7 @@ import { Findings } from '../../cluster/source/section.js';
 import type { Source, Substitutes } from '../../cluster/source/source.js';
 import type { Legend } from '../../cluster/topology/layout.js';
 import { UsageError } from '../../core/errors.js';
-import { checkStated } from '../table/check-stated.js';
+import { checkStated } from './table/check-stated.js';
 import { deriveTwin, type StackInput } from './derive-twin.js';
 import { readSource, type Sources } from './read-source.js';
 

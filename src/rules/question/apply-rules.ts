@@ -3,7 +3,7 @@ import { Duration } from '../../core/duration.js';
 import { timeout } from '../../core/timeouts.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 import type { Input } from '../../deployment/input/input.js';
-import { tabulateCluster } from '../../deployment/table/tabulate.js';
+import { tabulateCluster } from '../../deployment/input/tabulate-input.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
 import { findPart } from '../../scenario/faults/selectors.js';
 import type { WantedPlacement } from '../../scenario/file/placement.js';

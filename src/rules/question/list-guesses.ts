@@ -1,8 +1,8 @@
 import { CLUSTER_OPTION } from '../../cluster/source/facts.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 import { formatList } from '../../deployment/describe.js';
-import { formatBlock, formatRoute } from '../../deployment/table/block.js';
-import { tabulateImport } from '../../deployment/table/tabulate.js';
+import { formatBlock, formatRoute } from '../../deployment/answer-block.js';
+import { tabulateImport } from '../../deployment/sources/table/tabulate.js';
 import type { FileDoubt } from '../../scenario/file/files-say.js';
 import { showsIn, wouldFail } from '../weigh/failure.js';
 import type { Alternatives } from '../weigh/standard.js';

@@ -7,7 +7,7 @@ import { resolveChoices } from '../../commands/request/choices.js';
 import { addAnswers } from '../../deployment/input/answers.js';
 import { readInput } from '../../deployment/input/input.js';
 import { writeTree } from '../../deployment/sources/testing/write-tree.js';
-import { formatBlock } from '../../deployment/table/block.js';
+import { formatBlock } from '../../deployment/answer-block.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
 import { findForegone } from '../../verdict/report/result/before-run.js';
@@ -170,7 +170,7 @@ function project(more: Tree, services: string, announces = 'db1'): Tree {
     'haproxy.cfg': proxy((number) => `db${number}`, [5432, 5433]),
     'compose.yaml': `services:
   etcd:
-    image: quay.io/coreos/etcd:v3.5.16
+    image: coreos/etcd:v3.5.16
     command: etcd --name etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd:2379
   haproxy: { image: "haproxy:3.0", volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg"] }
 ${ofNodes.join('')}${services}`,

@@ -1,6 +1,6 @@
 import type { Change } from '../../cluster/topology/changes.js';
 import type { Input } from '../../deployment/input/input.js';
-import { GUESSES } from '../../deployment/table/alternatives.js';
+import { GUESSES } from '../../deployment/sources/table/alternatives.js';
 import { weighUnknowns } from './few-values.js';
 import type { Failure } from './failure.js';
 import { listDifferences } from './untested.js';

@@ -24,11 +24,9 @@ export function statedReleases(running: Running = {}): Software['releases'] {
   return Object.fromEntries((Object.keys(PROGRAM_TITLES) as Program[]).map((name) => [name, [running[name]]]));
 }
 
-/** The known releases of a program. HAProxy's images are commonly named by their branch. */
+/** The known releases of a program. */
 export function releasesOf({ releases }: Software, program: Program): string[] {
-  return (releases[program] ?? []).flatMap(
-    (text = '') => releaseIn(text) ?? (program === 'haproxy' && /^\d+\.\d+$/.test(text) ? text : []),
-  );
+  return (releases[program] ?? []).flatMap((text) => releaseIn(text) ?? []);
 }
 
 /** The bug, if these releases have or may have it, and the settings do not rule it out. An unknown release has none. */

@@ -19,6 +19,10 @@ export function isHaproxy(program: string): boolean {
   return program === 'haproxy';
 }
 
+export function isPooler(program: string): boolean {
+  return program === 'pgbouncer';
+}
+
 /** Whether its hosts elect the holder of the virtual IP among themselves, instead of following Patroni's leader. */
 export function usesVrrp(program: string | undefined): boolean {
   return program === 'keepalived';

@@ -1,17 +1,12 @@
 import { isIP } from 'node:net';
 import { Document, isMap, isScalar, isSeq } from 'yaml';
-import type { StatedCluster } from '../../cluster/source/stated-cluster.js';
-import { isDcs } from '../../cluster/components/dcs-models.js';
-import {
-  TABLE_TITLES,
-  type ClusterTable,
-  type RouteHop,
-  type TableRoute,
-} from '../../cluster/topology/cluster-table.js';
-import { MOST_NODES } from '../../cluster/topology/custom-parts.js';
-import { isMapping } from '../../cluster/topology/pass-through-settings.js';
-import { didYouMean } from '../../core/nearest.js';
-import { refusal, type Path, type Problem, type YamlSource } from '../../core/yaml/source.js';
+import type { StatedCluster } from '../cluster/source/stated-cluster.js';
+import { isDcs } from '../cluster/components/dcs-models.js';
+import { TABLE_TITLES, type ClusterTable, type RouteHop, type TableRoute } from '../cluster/topology/cluster-table.js';
+import { MOST_NODES } from '../cluster/topology/custom-parts.js';
+import { isMapping } from '../cluster/topology/pass-through-settings.js';
+import { didYouMean } from '../core/nearest.js';
+import { refusal, type Path, type Problem, type YamlSource } from '../core/yaml/source.js';
 
 /** The block of audit-answers.yaml that states the table of the cluster. */
 
@@ -130,7 +125,7 @@ function parseAddresses(value: unknown, refuse: Refuse): Record<string, string> 
 }
 
 function parseRoute(key: string, value: unknown, refuse: Refuse): RouteHop[] {
-  const example = 'as in pgbouncer:6432 -> haproxy:5000 -> leader';
+  const example = 'as in pgbouncer:PORT -> haproxy:PORT -> leader';
   if (typeof value !== 'string') return refuse([key], `expected a route, ${example}`);
   const steps = value
     .toLowerCase()

@@ -1,18 +1,15 @@
-import { findDcs } from '../../cluster/components/dcs-models.js';
-import { parameterOf } from '../../cluster/components/pgbouncer/config-file.js';
-import { modelOf } from '../../cluster/components/router-models.js';
-import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
-import { LOOPBACK } from '../../cluster/source/addresses.js';
-import type { Change, GuessSubject } from '../../cluster/topology/changes.js';
-import type { ClusterTable, RouteHop, TableHost, TableRoute } from '../../cluster/topology/cluster-table.js';
-import { listProgramsOnMachine } from '../../cluster/topology/layout.js';
-import { topologyOf, type Topology } from '../../cluster/topology/topology.js';
-import { showNode } from '../../core/node-names.js';
-import type { Deployment, Host } from '../deployment.js';
-import { findDeployment, type Input } from '../input/input.js';
-import { findInventoryAddress } from '../programs/patroni/layout/coverage.js';
-import { findSourceHost } from '../shared-machines.js';
-import type { ImportedStack } from '../sources/import-stack.js';
+import { findDcs } from '../../../cluster/components/dcs-models.js';
+import { parameterOf } from '../../../cluster/components/pgbouncer/config-file.js';
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
+import { LOOPBACK } from '../../../cluster/source/addresses.js';
+import type { Change, GuessSubject } from '../../../cluster/topology/changes.js';
+import type { ClusterTable, RouteHop, TableHost, TableRoute } from '../../../cluster/topology/cluster-table.js';
+import { listProgramsOnMachine } from '../../../cluster/topology/layout.js';
+import type { Topology } from '../../../cluster/topology/topology.js';
+import type { Deployment, Host } from '../../deployment.js';
+import { findInventoryAddress } from '../../programs/patroni/layout/coverage.js';
+import { findSourceHost } from '../../shared-machines.js';
+import type { ImportedStack } from '../import-stack.js';
 
 /** What the table is made of. A stack file has no `imported`, and so none of the user's names but those of the nodes. */
 interface Understood {
@@ -21,16 +18,6 @@ interface Understood {
   topology: Topology;
   changes: readonly Change[];
   nameNode: (node: string) => string;
-}
-
-/** Returns the table of the user's cluster. */
-export async function tabulateCluster(input: Input): Promise<ClusterTable> {
-  const { stack, imported } = input;
-  if (imported) return tabulateImport(imported);
-  const topology = await topologyOf(stack);
-  const nameNode = (node: string): string => showNode(node, stack.nodeNames);
-  if (!stack.programs) return tabulateTopology(topology, stack.routes?.[0], nameNode);
-  return tabulate({ deployment: findDeployment(input), topology, changes: stack.changes ?? [], nameNode });
 }
 
 export function tabulateImport(imported: ImportedStack): ClusterTable {
@@ -46,7 +33,7 @@ export function tabulateImport(imported: ImportedStack): ClusterTable {
   });
 }
 
-function tabulate(understood: Understood): ClusterTable {
+export function tabulate(understood: Understood): ClusterTable {
   const { hosts, patroni } = understood.deployment;
   const machines = Map.groupBy(
     hosts.flatMap(({ programs }) => programs),
@@ -156,20 +143,4 @@ function tabulateRoutes(understood: Understood): Pick<ClusterTable, 'writes' | '
   if (!read || read.back === write?.back) return { writes, reads: writes };
   const isThroughPooler = upstream !== undefined && entries.some(({ use }) => use === 'read');
   return { writes, reads: { hops: listHops(read.port, isThroughPooler), to: 'replicas', ...mark } };
-}
-
-/** A stack that lists no programs has those of its topology. */
-function tabulateTopology(
-  topology: Topology,
-  route: string | undefined,
-  nameNode: Understood['nameNode'],
-): ClusterTable {
-  const { router = '' } =
-    (route === undefined ? undefined : topology.routes[route]) ?? Object.values(topology.routes)[0] ?? {};
-  const hops = modelOf(router)?.isDirect ? [] : [{ program: router }];
-  const hosts = [...Map.groupBy(topology.services, ({ name, host }) => host ?? name)].map(([host, services]) => ({
-    name: nameNode(host),
-    programs: services.map(({ role, name }) => ({ program: role, id: name })),
-  }));
-  return { hosts, writes: { hops, to: 'leader' }, reads: { hops, to: hops[0] ? 'replicas' : 'any node' } };
 }

@@ -1,9 +1,10 @@
-import { isDcs } from '../../cluster/components/dcs-models.js';
-import { listStatedHosts, type StatedCluster } from '../../cluster/source/stated-cluster.js';
-import { nameProgram, type ClusterTable, type RouteHop } from '../../cluster/topology/cluster-table.js';
-import { UsageError } from '../../core/errors.js';
-import type { ImportedStack } from '../sources/import-stack.js';
-import { formatBlock, formatHops } from './block.js';
+import { isDcs } from '../../../cluster/components/dcs-models.js';
+import { listStatedHosts, type StatedCluster } from '../../../cluster/source/stated-cluster.js';
+import { nameProgram, type ClusterTable, type RouteHop } from '../../../cluster/topology/cluster-table.js';
+import { isPooler } from '../../../cluster/topology/programs/program.js';
+import { UsageError } from '../../../core/errors.js';
+import type { ImportedStack } from '../import-stack.js';
+import { formatBlock, formatHops } from '../../answer-block.js';
 import { tabulateImport } from './tabulate.js';
 
 /** The code of the error for answers that the files contradict. */
@@ -48,7 +49,7 @@ function compareHosts({ hosts }: StatedCluster, table: ClusterTable, { source }:
     const hasFile = source.unstated?.includes(program) || source.launches.some((launch) => launch.program === program);
     // A proxy that is on no route of the load does not run in the test cluster.
     if (hasFile && !isDcs(program) && program !== 'patroni' && actual.every((name) => wanted.includes(name))) {
-      if (actual.length === 0 || program === 'pgbouncer') return [];
+      if (actual.length === 0 || isPooler(program)) return [];
     }
     if (actual.length === 0) return [[key, `expected a program that your files configure, got ${title}`]];
     return [

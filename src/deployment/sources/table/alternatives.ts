@@ -1,12 +1,12 @@
-import { isDcs } from '../../cluster/components/dcs-models.js';
-import { useOf } from '../../cluster/components/haproxy/listeners.js';
-import { applyFacts, CLUSTER_OPTION, ENTRY_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
-import type { Source } from '../../cluster/source/source.js';
-import type { GuessSubject } from '../../cluster/topology/changes.js';
-import { nameProgram, type TableHost } from '../../cluster/topology/cluster-table.js';
-import { plural } from '../../core/units.js';
-import { formatAnyOf, formatList } from '../describe.js';
-import type { ImportedStack } from '../sources/import-stack.js';
+import { isDcs } from '../../../cluster/components/dcs-models.js';
+import { useOf } from '../../../cluster/components/haproxy/listeners.js';
+import { applyFacts, CLUSTER_OPTION, ENTRY_OPTION, NODES_OPTION } from '../../../cluster/source/facts.js';
+import type { Source } from '../../../cluster/source/source.js';
+import type { GuessSubject } from '../../../cluster/topology/changes.js';
+import { nameProgram, type TableHost } from '../../../cluster/topology/cluster-table.js';
+import { plural } from '../../../core/units.js';
+import { formatAnyOf, formatList } from '../../describe.js';
+import type { ImportedStack } from '../import-stack.js';
 import { isNamedMember, tabulateImport } from './tabulate.js';
 
 /** The likely values of each guess in the table of the cluster. A value is an answer that the user could give. */
