@@ -10,7 +10,7 @@ import { refusal, type Path, type Problem, type YamlSource } from '../core/yaml/
 
 /** The block of audit-answers.yaml that states the table of the cluster. */
 
-export const BLOCK_KEY = 'cluster';
+const BLOCK_KEY = 'cluster';
 
 const KEYS = ['hosts', 'addresses', 'writes', 'reads'];
 const PROGRAMS = Object.keys(TABLE_TITLES);

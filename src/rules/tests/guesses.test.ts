@@ -17,7 +17,8 @@ type Tree = Record<string, string>;
 
 const THREE_MEMBERS = 'hosts: 192.0.2.21:2379,192.0.2.22:2379,192.0.2.23:2379';
 
-function node(number: number, dcs: string, { host = `192.0.2.1${number}`, announces = host, ttl = 30 } = {}): string {
+function node(number: number, dcs: string, options: { host?: string; announces?: string; ttl?: number } = {}): string {
+  const { host = `192.0.2.1${number}`, announces = host, ttl = 30 } = options;
   return `scope: shop
 name: db${number}
 restapi: { listen: "0.0.0.0:8008", connect_address: "${host}:8008" }
@@ -64,15 +65,16 @@ const KEEPALIVED = `vrrp_script proxy {\n  script "killall -0 haproxy"\n}\nvrrp_
 async function prepare(files: Tree, { scenario = 'leader-kill', rtoMs = 45_000, set = [] as string[] } = {}) {
   const choices = await resolveChoices({ config: [writeTree(files)], rtoMs, set }, { check: () => Promise.resolve() });
   const loaded = await loadToRun(await findScenario(scenario), choices);
-  const { cluster, doubts, warnings } = loaded.filesSay!;
+  const { cluster, doubts = [], warnings = [] } = loaded.filesSay ?? {};
+  if (!cluster) throw new Error('the scenario has no table');
   return {
     stack: loaded.stack,
     doubts,
     warnings,
     verdict: findForegone(loaded)?.verdict ?? 'open',
     questions: doubts.filter(({ affects }) => affects.length > 0).flatMap(({ questions = [] }) => questions),
-    rows: listTableRows(cluster!).map((row) => row.join(': ')),
-    block: formatBlock(cluster!),
+    rows: listTableRows(cluster).map((row) => row.join(': ')),
+    block: formatBlock(cluster),
   };
 }
 
@@ -89,20 +91,16 @@ describe('one address of etcd', () => {
   ])('on a node, %s, is one question without a fix', async ([, files]) => {
     const { verdict, questions, warnings, block } = await prepare(files);
     expect(verdict).toBe('inconclusive');
-    expect(questions).toEqual([
-      {
-        text: expect.stringContaining('missed with 1 etcd member on db1'),
-        ifSo: expect.objectContaining({ line: block }),
-      },
-    ]);
+    expect(questions.map(({ ifSo }) => ifSo?.line)).toEqual([block]);
+    expect(questions[0]?.text).toContain('missed with 1 etcd member on db1');
     expect(warnings.find(({ rule }) => rule === 'small-dcs')?.fix?.edits).toBeUndefined();
   });
 
   it.for([
     ['fail', hosts('db1: [patroni, etcd]', 'db2: [patroni]')],
     ['open', hosts('db1: [patroni, etcd]', 'db2: [patroni, etcd]', 'witness: [etcd]')],
-  ])('is decided by the answer: %s', async ([expected, block]) => {
-    const { verdict, questions, rows } = await prepare(answer(ON_NODE, block!));
+  ])('is decided by the answer: %s', async ([expected, block = '']) => {
+    const { verdict, questions, rows } = await prepare(answer(ON_NODE, block));
     expect({ verdict, questions }).toEqual({ verdict: expected, questions: [] });
     expect(rows.slice(0, -2).join()).not.toContain('?');
   });
@@ -160,7 +158,7 @@ describe('a document with the settings of a proxy', () => {
 
 function project(more: Tree, services: string, announces = 'db1'): Tree {
   const ofNodes = [1, 2, 3].map((n) => `  db${n}: { build: ., volumes: ["./db${n}.yml:/etc/patroni.yml"] }\n`);
-  const files = [1, 2, 3].map((n) => [
+  const files = [1, 2, 3].map((n): [string, string] => [
     `db${n}.yml`,
     node(n, 'host: etcd:2379', { host: `db${n}`, ...(n === 1 && { announces }) }),
   ]);
@@ -212,7 +210,7 @@ describe('a Compose project', () => {
     const files = project({}, '');
     const { stack, warnings } = await prepare({
       ...files,
-      'compose.yaml': files['compose.yaml']!.replace('haproxy:3.0', `haproxy:${tag}`),
+      'compose.yaml': (files['compose.yaml'] ?? '').replace('haproxy:3.0', `haproxy:${tag}`),
     });
     const fix = warnings.find(({ rule }) => rule.endsWith('frozen-connections'))?.fix;
     expect([stack.settings.haproxyWorkaround === false, fix !== undefined]).toEqual([hasBug, hasBug]);
@@ -286,8 +284,8 @@ describe('the block', () => {
     ['cluster:\n  write: leader\n', ':2:3: expected hosts, addresses, writes, reads below cluster, got write'],
     ['cluster:\n  writes: haproxy:5000\n', ':2:3: expected a route that your files make'],
     ['cluster:\n  addresses: { db9: 192.0.2.9 }\n', ':2:16: expected the host of a Patroni node, got db9'],
-  ])('is refused with its place: %#', async ([block, message]) => {
-    await expect(prepare(answer(BASE, block!))).rejects.toThrow(`audit-answers.yaml${message}`);
+  ])('is refused with its place: %#', async ([block = '', message]) => {
+    await expect(prepare(answer(BASE, block))).rejects.toThrow(`audit-answers.yaml${message}`);
   });
 
   it.for(['--nodes: 3\n', 'node-count: there are three nodes\ncluster: a part of that name\n'])(
@@ -300,7 +298,8 @@ describe('the block', () => {
 
 it('advises the line for an option that an error names as data', async () => {
   const folder = writeTree({ 'db1.yml': node(1, THREE_MEMBERS).replace('ttl: 30', 'ttl: $TTL') });
-  await expect(resolveChoices({ config: [folder] })).rejects.toMatchObject({
-    hint: expect.stringContaining(`${join(folder, 'audit-answers.yaml')}:\n  --env-file: FILE`),
-  });
+  await expect(resolveChoices({ config: [folder] })).rejects.toHaveProperty(
+    'hint',
+    expect.stringContaining(`${join(folder, 'audit-answers.yaml')}:\n  --env-file: FILE`),
+  );
 });

@@ -431,8 +431,9 @@ describe('a question', () => {
       const asked = await run(folder);
       expect(asked.result).toMatchObject({
         verdict: 'inconclusive',
-        questions: [{ ifSo: { line: expect.stringContaining('# or writes: pgbouncer:6432 -> leader') } }],
+        questions: [{}],
       });
+      expect(asked.text).toContain('# or writes: pgbouncer:6432 -> leader');
       const block = asked.result.questions[0].ifSo.line.replaceAll('haproxy:5000', entry);
       writeFileSync(join(folder, 'audit-answers.yaml'), block);
       const { result } = await run(folder);

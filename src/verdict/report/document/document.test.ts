@@ -130,5 +130,5 @@ it('shows each limit beside its measurement in every form, the missed ones first
 
 it('keeps the lines and the indentation of code in a row', () => {
   const markdown = blocksToMarkdown({ rows: [['Answer', { code: ['cluster:', '  writes: <leader>'] }]] });
-  expect(String(markdown)).toContain('<pre>cluster:<br>  writes: &lt;leader&gt;</pre>');
+  expect(markdown).toContain('<pre>cluster:<br>  writes: &lt;leader&gt;</pre>');
 });
