@@ -109,15 +109,14 @@ class StartWatch {
 
   /** The error that keeps this node from becoming healthy, once that is certain. */
   private async findReason(node: StackNode, isSilent: boolean): Promise<StartError | undefined> {
-    const { docker, cluster, settings } = this.starting;
+    const { docker, settings } = this.starting;
     const lines = await readStampedLog(docker, containerIdOf(node), LOG_LINES);
     if (this.healthy.includes(node)) this.healthyUntilMs.set(node, lines.at(-1)?.wallMs ?? 0);
     const recent = lines.filter(({ wallMs }) => wallMs > (this.healthyUntilMs.get(node) ?? 0));
-    const members = patroniNodes(cluster).map(({ name }) => name);
-    const errors = readStartErrors(recent, members);
+    const errors = readStartErrors(recent);
     this.firstErrors.set(
       node,
-      readStartErrors(lines, members).find(({ tag }) => tag !== 'slot-missing'),
+      readStartErrors(lines).find(({ tag }) => tag !== 'slot-missing'),
     );
     const loopWaitMs = settings.loopWait * 1000;
     const reason = chooseReason(errors.filter(({ tag }) => tag !== 'slot-missing'));
