@@ -16,6 +16,7 @@ import { pinPatroniSource } from '../../infra/images/patroni-source.js';
 import { forgetLab } from '../../targets/lab/files.js';
 import { newRunOwner, reasonToLeave, runLabelOf } from '../../infra/docker/labels.js';
 import { composeProjectOf, removeStack } from '../../targets/stack/stack.js';
+import { tabulateCluster } from '../../deployment/input/tabulate-input.js';
 import { NoClusterError } from '../../targets/stack/no-cluster.js';
 import { locateProblems } from '../../run/stack/locate-problems.js';
 import { bringUpWatched } from '../../run/stack/start-stack.js';
@@ -81,7 +82,9 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   (await dumpNeedsOf(named)).warnings.forEach(notify);
   if (named.background) notify('left out: the background load, which lasts only as long as a run');
   if (named.changes)
-    notify(summarizeConfig({ stack: named, userOptions }, { topology, settings }, 'the output of `import`'));
+    notify(
+      summarizeConfig({ stack: named, userOptions }, await tabulateCluster({ stack: named }), { topology, settings }),
+    );
   const [problem] = versionProblems({ settings, topology });
   if (problem) throw new UsageError(problem.message, { code: 'SETTINGS_REFUSED' });
   const signal = interruptible(notify);

@@ -1,3 +1,4 @@
+import type { Advice } from '../../../core/errors.js';
 import { extname } from 'node:path';
 import { NODE_KEYS, isDynamicConfigFile } from '../../programs/patroni/detect.js';
 import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
@@ -21,7 +22,7 @@ import { findUnitProxy } from '../proxy-units.js';
 import { DRILL_OPTION } from '../../../cluster/source/facts.js';
 import { findOtherProxy } from './other-proxies.js';
 import { isPostgresConf } from './postgres-conf.js';
-import { type Doubt, type FileKind, OPTION_KEYS, raiseDoubt } from './file-list.js';
+import { askForFile, type Doubt, type FileKind, OPTION_KEYS, raiseDoubt } from './file-list.js';
 
 /**
  * Tells what a file is by a few lines that only its kind has. It parses nothing, so a broken file is known too, and its
@@ -38,10 +39,11 @@ function detectKind(file: Sample): FileKind | 'stack' | undefined {
 /** Spares nearly all files of a large repository the closer look. */
 const ANY_SIGN =
   /^[ \t]*(["']?(scope|restapi|bootstrap|postgresql|loop_wait|ttl|topology|ip)["']? *:|global|defaults|listen|frontend|backend|\[(pgbouncer|databases)\]|%include)|^[ \t]*\{|vrrp_instance|etcd|trigger-|VIP_|-urls|initial-cluster|heartbeat-interval|election-timeout/im;
+const PROXY_INSIDE = /^[ \t]*(trigger-key:|option httpchk|vrrp_instance\s|listen_port *=)/m;
 /** The signs that a script or a document has a program's settings in it. */
 const SETTINGS_INSIDE: readonly [FileKind, RegExp][] = [
   ['patroni', /^[ \t]*(restapi|loop_wait):|(sed -i.{0,200}|(tee|>) ?\S{0,80})patroni[\w/-]{0,80}\.ya?ml/m],
-  ['haproxy', /^[ \t]*(trigger-key:|option httpchk|vrrp_instance\s|listen_port *=)/m],
+  ['haproxy', PROXY_INSIDE],
   ['etcd', /(initial-cluster|INITIAL_CLUSTER)[=: ].*=http/],
 ];
 const SCRIPT = /\.(sh|bash|ps1|tf|nomad|hcl|nix)$|dockerfile|vagrantfile|cloud-?init|user-?data/;
@@ -56,8 +58,8 @@ const NOT_READ = /^zoo\.cfg$|^consul.*\.(hcl|json)$/;
 export type Recognition =
   /** `part`: YAML that may be one of the files in Patroni's configuration directory. `unit`: Patroni's. */
   | { kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' | 'proxyUnit' | 'postgresConf' }
-  /** It may belong to a cluster. `hint` says how to get the files that it stands for. */
-  | { why: string; hint?: string | undefined; doubt?: Doubt | undefined }
+  /** It may belong to a cluster. `advice` says how to get the files that it stands for. */
+  | { why: string; advice?: Advice | undefined; doubt?: Doubt | undefined }
   | undefined;
 
 /** `name` is that of the file, without an ending such as .j2 or .bak. */
@@ -91,7 +93,11 @@ export function recognise(name: string, text: string): Recognition {
     const option = foreign.runsIn === 'pods' ? '--kube NAMESPACE/CLUSTER' : '--ssh HOSTS';
     const sign = foreign.runsIn ? STARTS_PATRONI : /^Environment=.*PATRONI_|^[ \t]+restapi:/m;
     const overrules = isOfOperator || sign.test(withoutComments(text));
-    return { why: foreign.kind, hint: foreign.hint, doubt: overrules ? { affects: 'cluster', option } : undefined };
+    return {
+      why: foreign.kind,
+      advice: { hint: foreign.hint, advises: foreign.advises ?? [] },
+      doubt: overrules ? { affects: 'cluster', option } : undefined,
+    };
   }
   const manager = MANAGERS[extname(name)];
   if (manager && /patroni(::|[\w-]*\.ya?ml|['"]?\]?\[)|(class|include|service|package)\W+patroni/.test(text))
@@ -99,9 +105,11 @@ export function recognise(name: string, text: string): Recognition {
   if (/^patroni[\w-]*\.ya?ml$/.test(name) && isBrokenYaml(text)) return { kind: 'patroni' };
   const [inside] = SETTINGS_INSIDE.find(([, sign]) => sign.test(text)) ?? [];
   const isScript = SCRIPT.test(name) || /^#(!.*sh\b|cloud-config)/.test(text);
-  if (inside)
-    return { why: 'a script or a document with settings in it', doubt: isScript ? raiseDoubt(inside) : undefined };
-  return undefined;
+  if (!inside) return undefined;
+  const ofRoute = PROXY_INSIDE.test(text)
+    ? { ...raiseDoubt('haproxy'), option: askForFile('haproxy'), guess: 'route' as const }
+    : undefined;
+  return { why: 'a script or a document with settings in it', doubt: isScript ? raiseDoubt(inside) : ofRoute };
 }
 
 /** Whether a user would expect to be told that a file of this name was not read. */
