@@ -1,4 +1,4 @@
-import { basename, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { stampVersion } from '../core/harness-version.js';
 import { packageVersion } from '../core/paths.js';
 import { withExecutor, type ExecutorRequest } from '../commands/campaign/executor.js';
@@ -6,27 +6,18 @@ import { isSpread } from '../commands/campaign/queue/spread-options.js';
 import { UsageError } from '../core/errors.js';
 import type { Executor, JobContext } from '../run/jobs/job.js';
 import { unmatchedIn, withAcceptances } from './input/acceptance.js';
-import { scenarioSchema } from '../scenario/file/schema.js';
-import type { RunResult } from '../verdict/explain/run-result.js';
-import { isDoubt } from '../verdict/checks/verdict.js';
 import { describeCluster } from './cluster/describe.js';
-import type { Drill } from './drills/define-drill.js';
-import { findSpreadMs } from './findings/spread.js';
-import { expectationsOn, prepareDrill, type Runnable } from './twin/drill-job.js';
+import { prepareDrill, type Additions, type Runnable } from './twin/drill-job.js';
 import { Knowledge, NO_CLUSTER } from './findings/knowledge.js';
 import { limitsOf } from './findings/limits.js';
 import { chooseStep, listQuestions } from '../rules/weigh/next-steps.js';
 import { listNextSteps } from './findings/objectives.js';
 import { outcomeOf } from './findings/outcomes.js';
-import { drillTrials, type Plan, type Trial } from './plan/plan.js';
-import { isMisplaced } from '../history/placement.js';
-import { statusOf } from './findings/diagnose.js';
-import { describeUntried } from '../verdict/report/placement.js';
+import { drillTrials, type Drill, type Plan, type Trial } from './plan/plan.js';
 import { headlineOf } from './report/headline.js';
 import { describeRehearsal } from './report/runbook.js';
-import { describeDrill, formatDrillState } from './report/words.js';
 import type { AuditRequest } from './input/request.js';
-import type { AuditResult, Measure } from './result.js';
+import type { AuditResult } from './result.js';
 import type { UntestedPart } from '../rules/weigh/standard.js';
 import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } from './runbook/change.js';
 import { jobOf, runStage, type StageContext, type StageListener, type Task } from './twin/stage.js';
@@ -36,8 +27,11 @@ import { assumedWayOf } from './plan/assumed-way.js';
 import { DEFAULT_SUBJECT, verdictOf } from './findings/verdict.js';
 import { namesOfPlace } from '../targets/place.js';
 import { addForecast, sortByWarnings } from './plan/forecast.js';
-import { hasTag } from '../verdict/checks/index.js';
-import { hasFailedOnBusyMachine } from '../verdict/checks/turning-doubts.js';
+import type { FoundRun } from '../verdict/report/run-index/run-index.js';
+import { describeRun } from '../verdict/report/several-runs.js';
+import { identifyCluster } from './input/identity.js';
+import { UNKNOWN_SCOPE } from '../run/rehearsal/script/site.js';
+import { shownPath } from '../core/shown-path.js';
 
 export interface AuditListener extends StageListener {
   /** What the files alone show. */
@@ -63,6 +57,15 @@ export class Audit {
     private readonly open = withExecutor,
   ) {
     this.known = new Knowledge(withAcceptances(plan, request.accepted));
+  }
+
+  /** The runs on the unchanged cluster, as far as they are known. */
+  get runs(): FoundRun[] {
+    return this.known.runs;
+  }
+
+  private get additions(): Additions {
+    return { ...this.request, twinFile: shownPath(join(this.store.path, 'stack.yaml')) };
   }
 
   /** Runs what is missing. @throws as withExecutor; `write` then has what was measured. */
@@ -97,9 +100,11 @@ export class Audit {
     const untestedParts = plan.usersStack ? undefined : listUntestedParts(input).map((part) => addStep(part, plan));
     const steps = plan.usersStack ? [] : listNextSteps(plan, concluded.objectives, drills);
     const unmatchedAcceptances = unmatchedIn({ ...concluded, untestedParts }, request.accepted);
+    const { scope } = identifyCluster(input);
     const judged = {
       state,
       subject: subjectOf(request),
+      clusterName: scope === UNKNOWN_SCOPE ? undefined : scope,
       files: plan.input.files,
       assumedWay: plan.usersStack ? undefined : assumedWayOf(plan.input),
       ...concluded,
@@ -107,13 +112,14 @@ export class Audit {
       questions: listQuestions(steps, input, limits),
       unmatchedAcceptances,
       drills,
+      leftOut: plan.whyLeftOut,
       error,
     };
     const result: AuditResult = {
       schemaVersion: 1,
       ...stampVersion(packageVersion(), known.results),
       verdict: verdictOf(judged),
-      headline: headlineOf(judged),
+      headline: headlineOf(judged, this.runs),
       startedAt: request.startedAt,
       durationMs: this.store.durationMs,
       seed: request.seed,
@@ -124,7 +130,7 @@ export class Audit {
       limits: limitsOf(plan, known.endings),
     };
     const whole = this.completed(result);
-    await this.store.write(whole, patch, runbookPatch);
+    await this.store.write(whole, this.runs, patch, runbookPatch);
     return whole;
   }
 
@@ -132,11 +138,7 @@ export class Audit {
   protected async recall(further: readonly Drill[] = []): Promise<void> {
     const { plan, endings } = this.known;
     for (const trial of drillTrials(plan, [...plan.drills, ...plan.leftOut, ...further])) {
-      const expected = expectationsOn(trial.drill, trial.stack, trial.standard, this.request);
-      const runs = await this.store.keptRuns(trial.key, {
-        expect: scenarioSchema.shape.expect.parse(expected),
-        isDrill: true,
-      });
+      const runs = await this.store.keptRuns(trial.key);
       if (runs.length > 0) endings.set(trial.key, { trial, runs });
     }
   }
@@ -151,7 +153,6 @@ export class Audit {
       executor,
       store,
       listener,
-      mode: isParallel ? 'parallel' : 'serial',
       seed: this.request.seed,
       usualMs: (known.plan.standard.configuration.failoverMs ?? 0) + AROUND_FAILOVER_MS,
       afterRun: () => this.write(),
@@ -182,10 +183,9 @@ export class Audit {
   }
 
   /** @throws UsageError if no drill can be made: then the options are to blame. */
-  protected async drillTasks(drills?: Drill[], request = this.request): Promise<Task[]> {
+  protected async drillTasks(drills?: Drill[], request = this.additions): Promise<Task[]> {
     const trials = drillTrials(this.known.plan, drills);
-    const prepare = ({ drill, stack, standard }: Trial): Promise<Runnable> =>
-      prepareDrill(drill, stack, standard, request);
+    const prepare = (trial: Trial): Promise<Runnable> => prepareDrill(trial, request);
     const tasks = await this.tasksOf(trials, prepare);
     if (tasks.length === 0) await Promise.all(trials.map(prepare));
     return tasks;
@@ -194,7 +194,7 @@ export class Audit {
   private async changedTasks(change: Change): Promise<Task[]> {
     const { plan } = this.known;
     const trials = this.known.drillsToRepeat(change).map((drill) => changedTrial(change, drill));
-    return this.tasksOf(trials, (trial) => prepareChanged(plan, change, trial, this.request));
+    return this.tasksOf(trials, (trial) => prepareChanged(plan, change, trial, this.additions));
   }
 
   private async tasksOf(trials: readonly Trial[], prepare: (trial: Trial) => Promise<Runnable>): Promise<Task[]> {
@@ -202,20 +202,11 @@ export class Audit {
     const tasks = trials.map((trial) => {
       const take: Task['take'] = (runs, { result }) => {
         endings.set(trial.key, { trial, runs });
-        const outcome = outcomeOf(trial.drill, { trial, runs });
-        // A harm stands, but the other objectives need a run that the harness could measure.
-        const isOpen = outcome.state === 'harm' ? wasDisturbed(result) : !['passed', 'skipped'].includes(outcome.state);
-        const { name } = trial.drill;
-        const before = trial.key === name ? [] : outcomeOf(trial.drill, endings.get(name)).measures;
-        const spreadMs = findSpreadMs(trial.drill, this.known.plan.standard);
-        const mayRepeat = !this.known.plan.usersStack && runs.filter((one) => !one.result.interrupted).length === 1;
-        const isInDoubt = mayRepeat && needsSecondRun(result, { before, now: outcome.measures, spreadMs });
-        const untried = result.placement ? describeUntried(result.placement).join(' ') : '';
-        return {
-          isOpen,
-          isInDoubt,
-          text: `${formatDrillState(outcome.state)}, ${describeDrill(outcome)}${untried && ` (${untried})`}`,
-        };
+        const { state, measures } = outcomeOf(trial.drill, { trial, runs });
+        // A failure stands, but the other objectives need a run that came to its end. No repeat answers a question.
+        const isCutShort = result.aborted !== undefined && !result.noCluster && state !== 'skipped';
+        const isInDoubt = state !== 'harm' && !result.questions?.length && measures.some(({ doubt }) => doubt !== undefined);
+        return { isOpen: isCutShort || isInDoubt || state === 'error', text: describeRun(result) };
       };
       return unlessRefused(prepare(trial), { key: trial.key, take }, (refusal) => {
         if (!endings.has(trial.key)) endings.set(trial.key, { refusal });
@@ -235,7 +226,7 @@ export class Audit {
       };
     };
     const task = { key: keyWith(change, 'rehearsal'), take, isRehearsal: true };
-    return unlessRefused(prepareRehearsal(plan, change, this.request), task, (refusal) =>
+    return unlessRefused(prepareRehearsal(plan, change, this.additions), task, (refusal) =>
       rehearsals.set(change.id, { refusal }),
     );
   }
@@ -244,12 +235,6 @@ export class Audit {
 /** A part keeps its option only if the source takes that. */
 function addStep({ option, ...part }: UntestedPart, { input, standard }: Plan): UntestedPart {
   return { ...part, ...chooseStep({ option, kind: part.kind }, input, standard.objectives) };
-}
-
-/** Whether the harness did not finish, could not keep up, or could not see. Another run may fare better. */
-function wasDisturbed({ noCluster, drill, checks }: RunResult): boolean {
-  const ofHarness = checks.filter(({ name }) => hasTag(name, 'harness'));
-  return !noCluster && (drill?.brokenOff !== undefined || ofHarness.some(isDoubt));
 }
 
 async function unlessRefused(
@@ -284,19 +269,3 @@ function subjectOf(request: AuditRequest): string {
   return sources.length === 0 ? DEFAULT_SUBJECT : [...new Set(sources)].join(', ');
 }
 
-/** Whether chance or a busy machine may have decided a drill's run, although the judge has its verdict. */
-function needsSecondRun(
-  { placement, checks, timings }: RunResult,
-  { before, now, spreadMs }: { before: readonly Measure[]; now: readonly Measure[]; spreadMs: number },
-): boolean {
-  // keepalived's priorities give the same answer each time. An election of the DCS may not.
-  if (placement?.roles.some((one) => one.role === 'dcsLeader' && isMisplaced(one))) return true;
-  // A failure of another check hides these from the run's verdict.
-  if (checks.some(hasFailedOnBusyMachine)) return true;
-  const rejectsFix = (harm: Measure): boolean =>
-    now
-      .filter(({ kind, lastsUntilHeal }) => kind === harm.kind && !lastsUntilHeal)
-      .some((after) => ['no-help', 'within-spread'].includes(statusOf(harm, after, spreadMs)));
-  const isDistorted = timings.isMachineBusy === true || timings.loweredWritesPerSecond !== undefined;
-  return isDistorted && before.some((one) => one.isHarm && one.unit === 'ms' && rejectsFix(one));
-}

@@ -12,7 +12,7 @@ import type { Verdict } from '../verdict/checks/result.js';
 import type { HarmKind } from '../verdict/hazards/harms.js';
 import type { ClusterPicture } from './cluster/describe.js';
 import type { CancelledCounts } from '../verdict/measure/results.js';
-import type { EndKind } from '../verdict/measure/outage/record.js';
+import type { Situation } from '../rules/rule.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
 
@@ -29,8 +29,6 @@ export interface Measure {
   isHarm: boolean;
   /** What that check says on the run's own page. */
   reason?: string | undefined;
-  /** The drill forces it on purpose, so its run expects it. */
-  isForced?: boolean;
   /** Only the heal ended it, so in production it lasts until a person acts. */
   lastsUntilHeal?: boolean;
   /** Of another `outage` that was going on when the heal began: `value` is only the least that it takes. */
@@ -39,23 +37,15 @@ export interface Measure {
   isOfTimers?: boolean;
   /** Of an `outage`: a crash recovery took much of it. */
   isOfRecovery?: true;
-  /** Of `misroutes` that came only before a proxy's first checks, and for no longer than an outage may last. */
-  isAtProxyStart?: true;
   /** Of a `loss`, as a clause: the direct writes that are missing. `value` does not count them. */
   erased?: string;
   /** Of an `outage` whose end the run did not see. */
   unended?: 'for-good' | 'cut-short' | undefined;
-  /** The user's service that had not recovered when the run ended. */
-  serviceDown?: string;
   /** It is the consequence of this harm in the same drill, and so has its causes. */
   follows?: HarmKind;
   misses?: ObjectiveName | undefined;
   /** A check that bears on it is missing or has not passed, so nothing is claimed. */
   doubt?: string | undefined;
-  /** The harm rests on this, which the files do not decide. So its objective is neither met nor missed. */
-  assumption?: string | undefined;
-  /** The option that would settle that assumption. */
-  option?: string | undefined;
   /** The twin's name of the node that it is about. */
   node?: string | undefined;
   logLine?: string | undefined;
@@ -66,8 +56,6 @@ export interface Measure {
   check?: string | undefined;
   /** The known bug by which the run explains it. */
   bug?: string | undefined;
-  /** Of an `outage`: the shorter ones of the same run. Absent where there was none. */
-  further?: { count: number; totalMs: number } | undefined;
   /** Of an `outage`: its length with the part of a check's interval that the run happened not to use. */
   worstMs?: number | undefined;
   /** Of an `outage`: what writes would at worst have waited for without end. It takes the place of `worstMs`. */
@@ -83,6 +71,7 @@ export interface Observation extends Measure {
   drill: string;
   /** The title of the drill. */
   when: string;
+  situations: readonly Situation[];
   run: string;
 }
 
@@ -144,8 +133,6 @@ export interface Finding {
   advice?: string | undefined;
   /** No setting meets the objective that it misses. */
   isUnreachable: boolean;
-  /** No configuration survives its drill, so it decides nothing. */
-  standsApart?: true;
 }
 
 /** What the files say that the drills will show. */
@@ -190,16 +177,17 @@ export interface ObjectiveOutcome extends NextStep {
 export interface DrillOutcome {
   name: string;
   title: string;
+  /** What its failure puts the cluster in. */
+  situations: readonly Situation[];
+  /** The verdict of `run`. `harm` is a failed one. */
   state: 'passed' | 'harm' | 'inconclusive' | 'skipped' | 'error' | 'not-run';
-  /** Why it has no result. */
+  /** Why it has not passed. */
   reason?: string | undefined;
   /** The first that showed harm, or else the last. */
   run: string | null;
   /** All of them in order of time, with what their own pages say. */
   runs?: { run: string; verdict: Verdict; cause: string | null }[];
   measures: Measure[];
-  /** The longest time without a read in its last run. `ms` is null if it never ended. Absent where it is not known. */
-  readOutage?: { ms: number | null; end?: EndKind };
   /** Where the DCS's leader and the virtual IP were before the fault of `run`. */
   placement?: Placement;
   /** They count as no loss among the measures. */
@@ -327,11 +315,13 @@ export interface DrillRecord {
 export interface AuditResult extends VersionStamp {
   schemaVersion: 1;
   state: 'static' | 'incomplete' | 'complete';
-  /** `fail`: an objective is missed. `pass`: all are met, though findings that no objective covers may remain. */
+  /** `fail`: an objective is missed, or a run has failed. `pass`: all are met, and all runs have passed. */
   verdict: 'pass' | 'fail' | 'inconclusive' | 'error';
   headline: string;
   /** What was audited. */
   subject: string;
+  /** Patroni's scope, if the files have one. */
+  clusterName?: string | undefined;
   /** The files that were judged, and those that were not. Absent where no file or folder was given. */
   files?: FileList | undefined;
   startedAt: string;
@@ -356,6 +346,8 @@ export interface AuditResult extends VersionStamp {
   /** The names that the user has accepted, and that match no warning, finding or untested part. */
   unmatchedAcceptances?: string[];
   drills: DrillOutcome[];
+  /** The failures of the list that were not planned. */
+  leftOut: DrillRecord['leftOut'];
   /** The run that handed the lead back at the end of a game day. It counts like a drill. */
   closing?: DrillOutcome;
   remedies: Remedies;

@@ -51,6 +51,7 @@ import { deadReadPort, writesToReplicas } from './kinds/writes-to-replicas.js';
 import { promisesOf } from '../verdict/hazards/promises.js';
 import { reading, type Problem, type Subject, type Warning } from './rule.js';
 import { weighDoubts } from './doubts.js';
+import { singleProxy } from './kinds/single-proxy.js';
 
 const NODE_FILES = ['patroni'] as const;
 const CLIENT_PATH = ['patroni', 'haproxy', 'pgbouncer', 'keepalived', 'vip-manager'] as const;
@@ -96,7 +97,7 @@ export const PROBLEMS: readonly Problem[] = [
   reading(CLIENT_PATH, wayRule('pooler-fixed-node')),
   reading(CLIENT_PATH, wayRule('pooler-address')),
   reading(CLIENT_PATH, wayRule('virtual-ip')),
-  reading(CLIENT_PATH, wayRule('single-proxy')),
+  reading(CLIENT_PATH, singleProxy),
   ...UNIT_RULES,
   unfencedLeader,
   earlyWatchdog,

@@ -7,7 +7,7 @@ import type { WalTrouble } from '../cluster/state/wal-troubles.js';
 import type { ConfigurationName } from '../cluster/topology/changes.js';
 import type { Sign } from '../history/no-cluster.js';
 import type { ClusterState } from './cluster-state.js';
-import type { Configuration, Promises } from '../verdict/hazards/promises.js';
+import type { Promises } from '../verdict/hazards/promises.js';
 import type { TimedConfiguration } from '../verdict/model/adviser.js';
 import type { HarmKind } from '../verdict/hazards/harms.js';
 import type { CheckName } from '../verdict/checks/index.js';
@@ -53,7 +53,6 @@ export type Situation =
   | 'patroni-hangs'
   | 'patroni-dies'
   | 'postgres-dies'
-  | 'disk-hangs'
   | 'handover'
   | 'each-node-leads'
   | 'divergence'
@@ -116,6 +115,8 @@ export interface Warning {
   isGuess?: boolean;
   /** It holds only if this assumption does, so it leaves objectives undecided instead of ruling them out. */
   restsOn?: Assumption | undefined;
+  /** The test cluster does what `restsOn` assumes, so its outage proves nothing. `denial` is the reason to accept it. */
+  actedOut?: { question: string; denial: string };
   /** The only configurations that can make it wrong. A doubt about any other leaves it certain. */
   reads?: readonly ConfigurationName[] | undefined;
   /** Of a guess: what the audit lists as assumed in its place. */
@@ -170,8 +171,6 @@ export interface Problem {
   name: string;
   /** The rule: its condition, text and fix. Absent where no setting avoids the problem. */
   warn?: (subject: Subject) => Found | Found[] | undefined;
-  /** What a twin has assumed, if a drill's harm may come from that and not from the user's cluster. */
-  assumes?: (configuration: Configuration, situations: readonly Situation[], harm: HarmKind) => Assumption | undefined;
 }
 
 /** A problem that has only a rule. */
@@ -216,10 +215,10 @@ export function judgeLackOfRewind(
   };
 }
 
-/** No configuration survives the stalled disk, and only failsafe mode the loss of the DCS. */
+/** Only failsafe mode survives the loss of the DCS. */
 export const LASTING_OUTAGE: Symptom = {
   harm: 'outage',
-  unless: ['disk-hangs', 'dcs-gone'],
+  unless: ['dcs-gone'],
   lastsUntilHeal: true,
 };
 

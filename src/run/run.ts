@@ -279,10 +279,9 @@ class Run implements RunState {
     if (project ?? this.options.stacks) await awaitPreemption(this, cluster);
   }
 
-  /** A drill looks for every harm, so one miss does not end it. A user's cluster is always watched until it is whole. */
+  /** A user's cluster is always watched until it is whole. */
   private followVerdict(timers: HaCycleContext): ConditionContext['isDecided'] {
     const { scenario, project } = this.options;
-    if (scenario.isDrill) return undefined;
     const follower = new VerdictFollower(scenario, this.recorder, this.clock, timers);
     this.recorder.subscribe(follower.follow);
     // A missed limit is still measured, but not at the cost of a user's cluster.

@@ -1,10 +1,9 @@
 import type { Symptom, Warning } from '../../rules/rule.js';
 import { isSymptom, listSuspects, type SeenHarm } from '../../verdict/checks/mistakes.js';
 import { HARMS } from '../../verdict/hazards/harms.js';
-import { describeAssumption } from '../../rules/weigh/assumptions.js';
-import { drillNamed } from '../drills/registry.js';
 import type { FixStatus, Measure, Observation } from '../result.js';
 import { showsIn } from '../../rules/weigh/failure.js';
+import { listFailures } from '../../scenario/file/failures.js';
 
 /** A rule's warning with the harms that it explains. Its fix is tried against the first. */
 export interface Diagnosis {
@@ -18,10 +17,10 @@ export interface Diagnosis {
 export function diagnose(warnings: readonly Warning[], harms: readonly Observation[]): Diagnosis[] {
   return warnings.flatMap((warning) => {
     const own = harms.filter((harm) => findCause(harm, harms, warnings) === warning);
-    const mildestFirst = own.toSorted((a, b) => drillNamed(a.drill).harshness - drillNamed(b.drill).harshness);
+    const mildestFirst = own.toSorted((a, b) => findOrder(a) - findOrder(b));
     const shown = (warning.symptoms ?? []).flatMap((symptom) => {
       const pick = (some: Observation[], where: Symptom): Observation[] =>
-        some.filter((one) => showsIn(drillNamed(one.drill), where) && isSymptom(toSeen(one), symptom));
+        some.filter((one) => showsIn(one, where) && isSymptom(toSeen(one), symptom));
       return symptom.when?.flatMap((one) => pick(mildestFirst, { ...symptom, when: [one] })) ?? pick(own, symptom);
     });
     const [first, ...others] = new Set([...shown, ...own]);
@@ -30,10 +29,12 @@ export function diagnose(warnings: readonly Warning[], harms: readonly Observati
   });
 }
 
-type Harm = Measure & Pick<Observation, 'drill'>;
+function findOrder({ drill }: Observation): number {
+  return listFailures().findIndex(({ name }) => name === drill);
+}
 
 /** Returns the warning that explains a harm, or the one of `harms` from which it follows. */
-export function findCause(harm: Harm, harms: readonly Harm[], warnings: readonly Warning[]): Warning | undefined {
+function findCause(harm: Observation, harms: readonly Observation[], warnings: readonly Warning[]): Warning | undefined {
   const origin = harms.find(({ kind, drill }) => kind === harm.follows && drill === harm.drill);
   return (origin && causesOf(origin, warnings)[0]) ?? causesOf(harm, warnings)[0];
 }
@@ -42,22 +43,17 @@ export function unexplained(harms: readonly Observation[], diagnoses: readonly D
   return harms.filter((harm) => !diagnoses.some((one) => one.harms.includes(harm)));
 }
 
-/** Asks the judge which mistakes can have done a harm. Of equals, the one whose assumption the harm has goes first. */
-function causesOf(harm: Harm, warnings: readonly Warning[]): Warning[] {
-  const drill = drillNamed(harm.drill);
-  const hasAssumption = ({ restsOn }: Warning): number =>
-    Number(harm.assumption === (restsOn && describeAssumption(restsOn)));
-  const suspects = warnings
-    .toSorted((a, b) => hasAssumption(b) - hasAssumption(a))
-    .map((warning) => ({
+/** Asks the judge which mistakes can have done a harm. */
+function causesOf(harm: Observation, warnings: readonly Warning[]): Warning[] {
+  const suspects = warnings.map((warning) => ({
       ...warning,
       warning,
-      symptoms: warning.symptoms?.filter((one) => showsIn(drill, one)) ?? [],
+      symptoms: warning.symptoms?.filter((one) => showsIn(harm, one)) ?? [],
     }));
   return listSuspects(toSeen(harm), suspects).map(({ warning }) => warning);
 }
 
-function toSeen(harm: Harm): SeenHarm {
+function toSeen(harm: Observation): SeenHarm {
   const { lastsUntilHeal = false, isOfRecovery = false, misses = 'nothing' } = harm;
   return { ...harm, lastsUntilHeal, isOfRecovery, misses, evidence: [harm] };
 }

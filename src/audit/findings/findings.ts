@@ -1,33 +1,25 @@
 import { isDeepStrictEqual } from 'node:util';
-import { modelOf } from '../../cluster/components/router-models.js';
 import { changing } from '../../cluster/source/edit.js';
 import { listTexts, type Fix } from '../../deployment/fix.js';
 import { formatList } from '../../core/words.js';
 import { bySeverity, type Warning } from '../../rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
-import { drillNamed } from '../drills/registry.js';
 import { occurred } from './readings.js';
-import { harmsOf, observationsOf, type Endings } from './outcomes.js';
+import { harmsOf, type Endings } from './outcomes.js';
 import type { CombinedFixes } from '../patch/combine-fixes.js';
 import { describeChanges, nameSetting, placeOf } from '../../deployment/input/places.js';
 import type { Plan } from '../plan/plan.js';
-import { sentence } from '../report/words.js';
 import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix } from '../result.js';
 import { describeEnactment } from '../runbook/preconditions.js';
 import type { Proof } from '../runbook/proof.js';
 import { quoteLog, withUsersNames } from './users-names.js';
-import { REPAIR_ARCHIVE } from '../../verdict/measure/writes/archive.js';
 import { forecastMisses, rankByNeed } from '../plan/forecast.js';
+import { renameNodes } from '../../verdict/report/node-names.js';
 
 /** The fixes as the runbook makes them, and what the drills say of each, by its rule. */
 interface Fixes extends Pick<CombinedFixes, 'made' | 'leftOut'> {
   proofs: ReadonlyMap<string, Proof>;
 }
-
-const TIMEOUTS =
-  'Give your applications a timeout for connecting, and one for the answer to a statement. See docs/reference/drivers.md#recommended-settings.';
-const PROXY_START =
-  'HAProxy counts every server as up until its first check. Let applications retry on SQLSTATE 25006. See "HAProxy start" in docs/reference/findings.md.';
 
 const CORRECT_LINE = "Correct the line or remove it. The twin's release may differ from yours, so check your own log.";
 
@@ -52,8 +44,6 @@ export function conclude(
     })),
     ...withoutCause(unexplained(harms, diagnoses), endings),
     ...ignoredLines(plan, endings),
-    ...findProxyStarts(drills),
-    ...unavoidable(drills),
   ];
   const unshown = warnings.filter((one) => !one.isGuess && !diagnoses.some(({ warning }) => warning === one));
   return {
@@ -161,21 +151,6 @@ export function remarkOf(warning: Warning, plan: Plan): Remark {
   };
 }
 
-/** A moment of misrouting misses no objective, but applications see errors. */
-function findProxyStarts(drills: readonly DrillOutcome[]): Finding[] {
-  const [harm, ...others] = observationsOf(drills).filter(({ isAtProxyStart }) => isAtProxyStart);
-  return harm ? [{ harm, others, advice: PROXY_START, isUnreachable: false }] : [];
-}
-
-/** What a drill forces that no configuration survives. */
-function unavoidable(drills: readonly DrillOutcome[]): Finding[] {
-  return drills.flatMap((drill) => {
-    const { noRemedy: advice } = drillNamed(drill.name);
-    const [harm, ...others] = observationsOf([drill]).filter(({ isForced }) => isForced);
-    return advice && harm ? { harm, others, advice, isUnreachable: true, standsApart: true as const } : [];
-  });
-}
-
 /** One finding for each kind of harm, setting and advice. */
 function withoutCause(harms: readonly Observation[], endings: Endings): Finding[] {
   const alike = Map.groupBy(harms, (harm) => {
@@ -188,28 +163,23 @@ function withoutCause(harms: readonly Observation[], endings: Endings): Finding[
   });
 }
 
-/** The advice that follows from the harm's own run. Most harms without a rule have none. */
-function advise({ kind, sign, check, drill, run }: Observation, endings: Endings): string | undefined {
-  if (check === 'archiving') return REPAIR_ARCHIVE;
+/** The remedy of the harm's own run. Most harms without a rule have none. */
+function advise({ sign, drill, run }: Observation, endings: Endings): string | undefined {
   if (sign === 'program-refuses') return CORRECT_LINE;
   const ending = endings.get(drill);
   const result = ending && 'runs' in ending ? ending.runs.find((one) => one.run === run)?.result : undefined;
-  const client = result?.drill?.hang?.client;
-  if (kind === 'hang' && client !== undefined)
-    return result?.clients?.find(({ name }) => name === client)?.cause?.remedy;
-  const why = result?.route && modelOf(result.route.router)?.whyHangs;
-  return why && (kind === 'hang' || kind === 'unanswered') ? `${sentence(why)} ${TIMEOUTS}` : undefined;
+  return result && renameNodes(result).remedy;
 }
 
 /** What the twin's programs have said that they go on without. It misses no objective: the drills show what follows. */
 function ignoredLines({ drills, standard }: Plan, endings: Endings): Finding[] {
-  const [all = []] = drills.flatMap(({ name }) => {
+  const [all = []] = drills.flatMap(({ name, situations }) => {
     const ending = endings.get(name);
     return (ending && 'runs' in ending ? ending.runs : []).flatMap(({ run, result }) => {
       const observations = result.ignoredLines?.map(({ text, ...where }): Observation => {
         const reading = occurred('failed-check', true, 'is ignored', withUsersNames(text, standard.configuration));
         const when = `${where.setting?.split('.')[1] ?? 'A program'} ignores a line`;
-        return { ...reading, ...where, isHarm: true, drill: name, when, run };
+        return { ...reading, ...where, isHarm: true, drill: name, situations, when, run };
       });
       return observations ? [observations] : [];
     });

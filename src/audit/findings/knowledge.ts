@@ -2,12 +2,11 @@ import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { Warning } from '../../rules/rule.js';
 import { CHANGE_FAILED } from '../../run/steps/change.js';
 import { byGravity, diagnose, type Diagnosis } from './diagnose.js';
-import type { Drill } from '../drills/define-drill.js';
 import { findSpreadMs } from './spread.js';
 import { conclude } from './findings.js';
 import { compareObjectives, objectivesOf } from './objectives.js';
 import { drillOutcomes, harmsOf, observationsOf, outcomeOf, resultsOf, type Ending } from './outcomes.js';
-import type { Plan } from '../plan/plan.js';
+import type { Drill, Plan } from '../plan/plan.js';
 import type { AuditResult, DrillOutcome, ObjectiveOutcome } from '../result.js';
 import { bearsOn } from '../runbook/bearing.js';
 import { changedTrial, keyWith, planChange, type Change } from '../runbook/change.js';
@@ -18,6 +17,7 @@ import { writeRunbook } from '../runbook/runbook.js';
 import { withUsersNames } from './users-names.js';
 import type { Restrictions } from '../patch/combine-fixes.js';
 import { sortByWarnings } from '../plan/forecast.js';
+import type { FoundRun } from '../../verdict/report/run-index/run-index.js';
 
 export const NO_CLUSTER = 'the twin forms no cluster';
 const ACCEPTED = 'you have accepted this warning';
@@ -64,6 +64,15 @@ export class Knowledge {
     return [...resultsOf(this.endings), ...rehearsed];
   }
 
+  /** The runs on the unchanged cluster, for the index. */
+  get runs(): FoundRun[] {
+    return this.drills.flatMap(({ name, run: counted }) => {
+      const ending = this.endings.get(name);
+      const runs = ending && 'runs' in ending ? ending.runs : [];
+      return runs.map(({ run, result }) => ({ path: run, hasReport: true, result, stands: run === counted }));
+    });
+  }
+
   /** The number of twins that have formed no cluster; 0 as soon as one has. */
   get unformed(): number {
     const unformed = this.drills.filter(({ name }) => {
@@ -85,9 +94,7 @@ export class Knowledge {
       .flatMap((one) => one.harms);
     const drills = sortByWarnings(this.plan.drills, made);
     const proving = drills.filter(({ name }) => harms.some((harm) => harm.drill === name && !unfixed.includes(harm)));
-    const affected = drills.filter(
-      ({ name, noRemedy }) => noRemedy === undefined && made.some((fix) => bearsOn(fix, name)),
-    );
+    const affected = drills.filter((drill) => made.some((fix) => bearsOn(fix, drill)));
     return [...new Set([...proving, ...affected])];
   }
 
@@ -142,7 +149,7 @@ export class Knowledge {
     if ('refusal' in rehearsal) return { status: 'not-tried', reason: rehearsal.refusal };
     const failed = this.drillsAfter(change).find(({ name }) => {
       const ending = this.endings.get(keyWith(change, name));
-      return ending && 'runs' in ending && ending.runs.at(-1)?.result.drill?.errorCode === CHANGE_FAILED;
+      return ending && 'runs' in ending && ending.runs.at(-1)?.result.aborted?.code === CHANGE_FAILED;
     });
     if (failed) return { status: 'failed', reason: `on the twin for ${failed.name}: ${failed.reason}` };
     return this.judgeRehearsal(rehearsal.result);

@@ -3,8 +3,6 @@ import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../deployment/describe.js';
 import { describeAddedFilter, findFilteredPort } from '../../deployment/input/added-filter.js';
 import { describeOption, describeSubjects, isAssumption } from '../../rules/weigh/assumptions.js';
-import type { Standard } from '../../rules/weigh/standard.js';
-import { absentDrills } from '../drills/registry.js';
 import { limitsOfReleases, limitsOfTables } from '../plan/known-bugs.js';
 import { resultsOf, type Endings } from './outcomes.js';
 import type { Plan } from '../plan/plan.js';
@@ -20,20 +18,16 @@ const ONLY_MEMBERS =
   'Before Patroni 4.0, `allowlist_include_members` without an `allowlist` defeats `failsafe_mode`. ' +
   'Name your release with --running.';
 
-const RESTARTED =
-  'The virtual IP follows the leader, so it stays with a proxy that has died there. The twin restarts that at once; ' +
-  '`drill` shows whether your hosts do.';
-
 const STRANDED =
   'The RTO holds for clients with a timeout or TCP keepalives. One that waits at the virtual IP while that leaves its ' +
   'host gets no answer, whatever the settings of the cluster.';
 
 /** What the twin cannot show, and what the audit has not looked at. */
-export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings: Endings): string[] {
+export function limitsOf({ input, standard, usersStack }: Plan, endings: Endings): string[] {
   const runs = resultsOf(endings);
   const conditions = runs.flatMap((run) => run.conditions).filter(({ name }) => !IMMATERIAL.includes(name));
   const method =
-    'Each drill ran once, and the fixes were tried together. A gain that is no larger than the difference between two ' +
+    'Each failure ran once, and the fixes were tried together. A gain that is no larger than the difference between two ' +
     'equal runs is not claimed.';
   const { objectives, configuration, promises } = standard;
   const mayCommitAlone =
@@ -50,9 +44,7 @@ export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings
     ...limitsOfWal(input),
     ...(mayCommitAlone ? [ONE_FAILURE] : []),
     ...(runs.some(({ virtualIps = [] }) => virtualIps.length > 0) || hasAddress ? [STRANDED] : []),
-    ...(usersStack ? [] : limitsOfEntrance(standard)),
-    ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
-    ...limitsOfReleases(configuration, runs),
+    ...limitsOfReleases(configuration),
     ...(findFilteredPort(input) && !usersStack ? [describeAddedFilter('add `--running haproxy=X.Y.Z`')] : []),
     ...(runs.length > 0 ? [method] : []),
     ...new Map(conditions.map(({ name, text }) => [name, text])).values(),
@@ -61,13 +53,6 @@ export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings
         `${[...Map.groupBy(lines, ({ was }) => was).values()].map(describeSubjects).join(', ')}: ${why}${describeOption(lines)}`,
     ),
   ];
-}
-
-function limitsOfEntrance(standard: Standard): string[] {
-  const absent = [...Map.groupBy(absentDrills(standard), ({ reason }) => reason)].map(
-    ([reason, same]) => `Left out: ${same.map(({ name }) => name).join(', ')}. ${reason}`,
-  );
-  return standard.configuration.entrance?.address === 'leader' ? [...absent, RESTARTED] : absent;
 }
 
 /** Of a running cluster: where nothing is known of slots and the archive. */

@@ -3,29 +3,24 @@ import { assumedBeyondRto } from '../../verdict/hazards/promises.js';
 import { formatBound, plural } from '../../core/units.js';
 import { describeAssumption } from '../../rules/weigh/assumptions.js';
 import { byGravity } from './diagnose.js';
-import type { Drill } from '../drills/define-drill.js';
 import type { ObjectiveName, Untested } from '../../rules/weigh/standard.js';
-import { isDeciding, twinDrills } from '../drills/registry.js';
 import { listFailingWarnings } from '../plan/forecast.js';
 import { wouldFail, HARMS_OF, OBJECTIVES } from '../../rules/weigh/failure.js';
-import { chooseStep } from '../../rules/weigh/next-steps.js';
 import { cancelledIn, observationsOf } from './outcomes.js';
 import type { Plan } from '../plan/plan.js';
 import type { DrillOutcome, Measure, ObjectiveOutcome } from '../result.js';
-import { isUnsettled } from './stakes.js';
 import { findUntested, isOpenWithoutDrills, leavesOpen } from '../../rules/weigh/untested.js';
 import type { Situation, Warning } from '../../rules/rule.js';
 import { LAGGING_REPLICA } from '../../verdict/explain/not-tested.js';
 
 /** Without a limit, the RTO is listed only where an outage without an end misses it, or may have. */
-function isListed({ name, limit, state, worst, doubtedBy, alternatives }: ObjectiveOutcome): boolean {
+function isListed({ name, limit, state, doubtedBy, alternatives }: ObjectiveOutcome): boolean {
   return (
     name !== 'rto' ||
     limit !== null ||
     state === 'missed' ||
     !!doubtedBy ||
-    alternatives !== undefined ||
-    (worst?.unended !== undefined && isUnsettled(worst))
+    alternatives !== undefined
   );
 }
 
@@ -52,10 +47,10 @@ export function compareObjectives(
 function decide(plan: Plan, drills: readonly DrillOutcome[], isStatic = false): ObjectiveOutcome[] {
   const { rtoMs, rpoMs } = plan.standard.objectives;
   const limits: Partial<Record<ObjectiveName, number | undefined>> = { rto: rtoMs, rpo: rpoMs };
-  const counting = observationsOf(drills).filter(({ isForced, isAtProxyStart }) => !isForced && !isAtProxyStart);
+  const counting = observationsOf(drills);
   return OBJECTIVES.map((name): ObjectiveOutcome => {
     const limitMs = limits[name];
-    const seen = counting.filter(({ kind, value, isHarm }) => HARMS_OF[name].includes(kind) && (value > 0 || isHarm));
+    const seen = counting.filter(({ kind, value, misses }) => (misses ? misses === name : HARMS_OF[name].includes(kind) && value > 0));
     const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byMiss : byLength);
     const ruling = plan.warnings.filter((warning) => isRuling(warning, name, plan, drills));
     const failing = isStatic ? listFailingWarnings(name, plan) : [];
@@ -74,12 +69,7 @@ function decide(plan: Plan, drills: readonly DrillOutcome[], isStatic = false): 
       const step = { option, command, breaksCluster, alternatives };
       return { name, limit, worst, state: 'unknown', reason, untested: part, untestedKind: kind, ...step, ...doubts };
     }
-    const reason =
-      seen.find(({ assumption }) => assumption !== undefined)?.assumption ??
-      seen.filter(isUnsettled).map(({ drill, text }) => `In ${drill}, ${text}.`)[0] ??
-      missingDrills(name, plan, drills) ??
-      (name === 'rto' ? unshownOutage(plan, drills) : undefined) ??
-      beyondDrills(name, plan, findOutageMs(drills));
+    const reason = missingDrills(name, plan, drills) ?? beyondDrills(name, plan, findOutageMs(drills));
     if (reason !== undefined) return { name, limit, worst, state: 'unknown', reason };
     return { name, limit, worst, state: 'met', ...(name === 'rpo' && unprotectedCommits(plan, drills)) };
   });
@@ -100,7 +90,7 @@ function isRuling(warning: Warning, name: ObjectiveName, plan: Plan, outcomes: r
 /** Returns the longest outage that the drills, or one of them, have measured beyond doubt. */
 function findOutageMs(outcomes: readonly DrillOutcome[], drill?: string): number {
   const measured = observationsOf(outcomes).filter(
-    (one) => one.kind === 'outage' && one.doubt === undefined && !one.isForced && (drill ?? one.drill) === one.drill,
+    (one) => one.kind === 'outage' && (drill ?? one.drill) === one.drill,
   );
   return Math.max(0, ...measured.map(({ value, worstMs = value }) => worstMs));
 }
@@ -114,7 +104,7 @@ function listDoubts(name: ObjectiveName, plan: Plan, drills: readonly DrillOutco
     const { about, restsOn, accepted } = warning;
     if (
       !restsOn ||
-      !(hasRun ? isRuling(warning, name, plan, drills) : wouldFail(warning, name, standard, twinDrills(standard)))
+      !(hasRun ? isRuling(warning, name, plan, drills) : wouldFail(warning, name, standard, [...plan.drills, ...plan.leftOut]))
     )
       return [];
     // Some warnings ask only whether applications use what they are about.
@@ -135,15 +125,9 @@ export function listNextSteps(
 ): NextStep[] {
   const hasRun = drills.some(({ run }) => run !== null);
   const open = objectives.filter(({ state }) => state === 'unknown');
-  const ofFiles = open
+  return open
     .flatMap(({ name }) => listDoubts(name, plan, drills))
     .filter(({ part, kind }) => hasRun || isOpenWithoutDrills({ untested: part, untestedKind: kind }));
-  const ofDrills = observationsOf(drills).flatMap(({ kind, option }) =>
-    option !== undefined && open.some(({ name }) => HARMS_OF[name].includes(kind))
-      ? chooseStep({ option }, plan.input, plan.standard.objectives)
-      : [],
-  );
-  return [...ofFiles, ...ofDrills];
 }
 
 /** The commits that an RPO which is met does not cover. */
@@ -190,18 +174,15 @@ function byLength(a: Measure, b: Measure): number {
 
 /** Any drill can miss any objective, so one that was planned and has no result leaves them all open. */
 export function listOpenDrills(objective: ObjectiveName, outcomes: readonly DrillOutcome[]): DrillOutcome[] {
-  return outcomes.filter(({ name, measures }) => {
+  return outcomes.filter(({ measures }) => {
     const own = measures.filter(({ kind }) => HARMS_OF[objective].includes(kind));
-    return isDeciding(name) && (own.length === 0 || own.some(({ doubt }) => doubt !== undefined));
+    return own.length === 0 || own.some(({ doubt }) => doubt !== undefined);
   });
 }
 
 /** Names the drills that should have measured an objective, and have not. */
 function missingDrills(objective: ObjectiveName, plan: Plan, outcomes: readonly DrillOutcome[]): string | undefined {
-  const fitting = [...plan.drills, ...plan.leftOut];
-  const isNamed = ({ neededBy }: Drill): boolean => neededBy.includes(objective);
-  // A single node has none of the drills with a replica.
-  const needed = fitting.filter((drill) => (fitting.some(isNamed) ? isNamed(drill) : drill.isBasic));
+  const needed = [...plan.drills, ...plan.leftOut].filter(({ decides }) => decides.includes(objective));
   const open = listOpenDrills(objective, outcomes);
   const missing = [...open, ...needed.filter(({ name }) => !outcomes.some((one) => one.name === name))];
   if (missing.length === 0) return undefined;
@@ -210,20 +191,10 @@ function missingDrills(objective: ObjectiveName, plan: Plan, outcomes: readonly 
   return `No result of ${names.length > 4 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more drills` : names.join(', ')}.`;
 }
 
-/** A drill that has gone better than the settings allow may have missed its mark. */
-function unshownOutage({ drills, standard }: Plan, outcomes: readonly DrillOutcome[]): string | undefined {
-  const foretold = drills.filter(({ isSurvived, forces }) => !isSurvived && !forces?.includes('outage'));
-  const unshown = observationsOf(outcomes).find(
-    ({ kind, isHarm, drill }) => kind === 'outage' && !isHarm && foretold.some(({ name }) => name === drill),
-  );
-  if (!unshown || standard.objectives.rtoMs === undefined) return undefined;
-  return `The settings predict an outage that ${unshown.drill} has not shown.`;
-}
-
 /** The objectives that a plan cannot show to be met, whatever its drills measure, each with the reason. */
 export function undecidedBy(plan: Plan): { name: ObjectiveName; reason: string }[] {
   return OBJECTIVES.flatMap((name) => {
-    const lacking = plan.leftOut.filter(({ neededBy }) => neededBy.includes(name)).map((drill) => drill.name);
+    const lacking = plan.leftOut.filter(({ decides }) => decides.includes(name)).map((drill) => drill.name);
     const reason =
       lacking.length > 0
         ? `It needs ${lacking.join(', ')}.`

@@ -1,12 +1,10 @@
 import type { RunResult } from '../../verdict/explain/run-result.js';
-import type { Drill } from '../drills/define-drill.js';
 import { measuresOf } from './measures.js';
-import type { Plan, Trial } from '../plan/plan.js';
+import type { Drill, Plan, Trial } from '../plan/plan.js';
 import type { DrillOutcome, Measure, Observation } from '../result.js';
 import type { KeptRun } from '../twin/store.js';
 import { withUsersNames } from './users-names.js';
 import type { CancelledCounts } from '../../verdict/measure/results.js';
-import { findReadEnd } from '../../verdict/explain/outage-end.js';
 
 /** What became of a trial: its runs in order of time, or the reason why there is none. */
 export type Ending = { trial: Trial; runs: readonly KeptRun[] } | { refusal: string };
@@ -26,46 +24,34 @@ const STATES = {
   error: 'error',
 } as const;
 
-/** A harm stands, whichever run has shown it. All else is as the last run has found it. */
-export function outcomeOf({ name, title }: Drill, ending: Ending | undefined): DrillOutcome {
-  const without = { name, title, run: null, measures: [] };
+/** A failure stands, whichever run has shown it. All else is as the last run has found it. */
+export function outcomeOf({ name, title, situations }: Drill, ending: Ending | undefined): DrillOutcome {
+  const without = { name, title, situations, run: null, measures: [] };
   if (!ending) return { ...without, state: 'not-run' };
   if ('refusal' in ending) return { ...without, state: 'skipped', reason: ending.refusal };
-  const { drill, standard } = ending.trial;
-  const named = (text: string): string => withUsersNames(text, standard.configuration);
-  const all = ending.runs.map(({ result, run, harms }) => {
-    const measures = (harms ?? measuresOf(result, drill, standard)).map((one): Measure => ({ ...one, run }));
+  const named = (text: string): string => withUsersNames(text, ending.trial.standard.configuration);
+  const all = ending.runs.map(({ result, run }) => {
+    const measures = measuresOf(result).map(({ text, doubt, reason, ...one }): Measure => {
+      return { ...one, run, text: named(text), doubt: doubt && named(doubt), reason: reason && named(reason) };
+    });
     return { result, run, measures };
   });
   const runs = all.map(({ run, result: { verdict, cause } }) => ({ run, verdict, cause: cause && named(cause) }));
-  const harms = all.flatMap(({ measures }) => measures.filter(({ isHarm }) => isHarm));
-  const last = all.findLast(({ result }) => !result.interrupted) ?? (harms.length > 0 ? all.at(-1) : undefined);
+  const failed = all.find(({ result }) => result.verdict === 'fail');
+  const last = all.findLast(({ result }) => !result.interrupted) ?? failed;
   if (!last) return { ...without, state: 'not-run', reason: 'Interrupted, and not judged.', runs };
-  const { result } = last;
-  const earlier = harms.filter(({ run }) => run !== last.run);
-  const own = last.measures.filter(({ isHarm, kind }) => isHarm || !earlier.some((harm) => harm.kind === kind));
-  const doubt = result.drill ? result.drill.brokenOff : 'The run has no history, so it cannot be judged again.';
-  const open = doubt ?? own.find((one) => one.doubt !== undefined)?.doubt;
-  const state = harms.length > 0 ? 'harm' : open && result.verdict === 'pass' ? 'inconclusive' : STATES[result.verdict];
-  const reason = state === 'harm' ? open : (result.cause ?? open);
-  const { placement } = (all.find(({ run }) => run === harms[0]?.run) ?? last).result;
+  const others = all.flatMap((one) => (one === last ? [] : one.measures.filter(({ isHarm }) => isHarm)));
+  const own = last.measures.filter(({ isHarm, kind }) => isHarm || !others.some((harm) => harm.kind === kind));
+  const { result, run } = failed ?? last;
   const cancelled = sumOf(all.map((one) => one.result.writes.cancelled));
   const withoutStandby = all.reduce((sum, one) => sum + (one.result.writes.withoutStandby ?? 0), 0);
   return {
-    ...{ name, title, state, run: harms[0]?.run ?? last.run, runs, measures: [...earlier, ...own] },
-    ...(reason && { reason: named(reason) }),
-    ...(open === undefined && readOutageOf(result)),
-    ...(placement && { placement }),
+    ...{ ...without, state: STATES[result.verdict], run, runs, measures: [...others, ...own] },
+    ...(result.cause && { reason: named(result.cause) }),
+    ...(result.placement && { placement: result.placement }),
     ...(cancelled.count > 0 && { cancelled }),
     ...(withoutStandby > 0 && { withoutStandby }),
   };
-}
-
-function readOutageOf(result: RunResult): Pick<DrillOutcome, 'readOutage'> {
-  const { checks, timings } = result;
-  const end = findReadEnd(result);
-  const isJudged = checks.some(({ name, verdict }) => name === 'read-outage' && verdict !== 'inconclusive');
-  return isJudged ? { readOutage: { ms: timings.readOutageMs, ...(end && { end }) } } : {};
 }
 
 /** The planned drills, and any other that has a run: the return of the lead, or one that a resume has left out. */
@@ -80,10 +66,10 @@ export function drillOutcomes({ drills }: Plan, endings: Endings): DrillOutcome[
 
 /** All that was measured beyond doubt. */
 export function observationsOf(outcomes: readonly DrillOutcome[]): Observation[] {
-  return outcomes.flatMap(({ name, title, run, measures }) => {
+  return outcomes.flatMap(({ name, title, situations, run, measures }) => {
     const when = measures.some(({ kind }) => kind === 'no-cluster') ? 'The cluster starts' : title;
     return measures.flatMap((one) =>
-      run === null || one.doubt !== undefined ? [] : { run, ...one, drill: name, when },
+      run === null || one.doubt !== undefined ? [] : { run, ...one, drill: name, when, situations },
     );
   });
 }

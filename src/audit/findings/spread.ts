@@ -1,6 +1,6 @@
 import type { Situation } from '../../rules/rule.js';
 import type { Standard } from '../../rules/weigh/standard.js';
-import type { Drill } from '../drills/define-drill.js';
+import type { Drill } from '../plan/plan.js';
 
 /** By how much two runs differ whose fault comes at the same point of the leader's HA loop. */
 const AIMED_SPREAD_MS = 1000;

@@ -1,6 +1,4 @@
-import { isDeciding } from '../drills/registry.js';
-import { allDrills, type AuditResult } from '../result.js';
-import { isUnsettled } from './stakes.js';
+import { allDrills, type AuditResult, type DrillOutcome } from '../result.js';
 import { isOpenWithoutDrills } from '../../rules/weigh/untested.js';
 import { foldVerdicts } from '../../verdict/checks/fold.js';
 
@@ -29,19 +27,20 @@ export function lacksSource({ subject, files }: Pick<Judged, 'subject' | 'files'
   return subject === DEFAULT_SUBJECT && files === undefined;
 }
 
+const VERDICTS: Partial<Record<DrillOutcome['state'], AuditResult['verdict']>> = { passed: 'pass', harm: 'fail', error: 'error' };
+
+/** An audit passes only if each of its runs does, as the acceptance test. */
 export function verdictOf(judged: Judged): AuditResult['verdict'] {
   const { state, objectives, error } = judged;
-  const deciding = allDrills(judged).filter(({ name }) => isDeciding(name));
   const isOpen =
     state === 'static'
       ? objectives.some(isOpenWithoutDrills)
-      : state === 'incomplete' ||
-        deciding.some((one) => one.state !== 'passed' && one.state !== 'harm') ||
-        allDrills(judged).some(({ measures }) => measures.some(isUnsettled)) ||
-        objectives.some((one) => one.state === 'unknown');
+      : state === 'incomplete' || objectives.some((one) => one.state === 'unknown');
+  const ofRuns = state === 'static' ? [] : allDrills(judged).map((one) => VERDICTS[one.state] ?? 'inconclusive');
   return foldVerdicts([
     objectives.some((one) => one.state === 'missed') ? 'fail' : 'pass',
-    error !== undefined || deciding.some((one) => one.state === 'error') ? 'error' : 'pass',
+    error === undefined ? 'pass' : 'error',
     isOpen ? 'inconclusive' : 'pass',
+    ...ofRuns,
   ]);
 }

@@ -9,10 +9,9 @@ import type { ClusterHost, ClusterPicture } from '../cluster/describe.js';
 import { resultsOf } from '../findings/outcomes.js';
 import type { AuditRequest } from '../input/request.js';
 import type { AuditResult, DrillOutcome, DrillRecord, EarlyStop, Measure } from '../result.js';
-import { runStage, type StageContext, type StageListener, type Task } from '../twin/stage.js';
+import { runStage, takeKept, type StageContext, type StageListener, type Task } from '../twin/stage.js';
 import type { AuditStore, KeptRun } from '../twin/store.js';
 import { describeMembersDown, describeRepeat } from '../report/early-stop.js';
-import { describeOtherMisses, headlineOf } from '../report/headline.js';
 import { forecastOf, predictsSecondPrimary } from './forecast.js';
 import { membersOf, type DrillPlan } from './plan.js';
 import { compareWithLast, type LastDrill } from './record.js';
@@ -57,11 +56,8 @@ export class ClusterDrills extends Audit {
   /** The planned drills that their stored runs have answered. */
   async listFinished(): Promise<DrillOutcome[]> {
     const finished: string[] = [];
-    for (const { key, scenario, take } of await this.listTasks()) {
-      const runs = await this.store.keptRuns(key, scenario);
-      const last = runs.at(-1);
-      if (last && !take(runs, last).isOpen) finished.push(key);
-    }
+    for (const task of await this.listTasks())
+      if ((await takeKept(task, this.store))?.isOpen === false) finished.push(task.key);
     return this.known.drills.filter(({ name }) => finished.includes(name));
   }
 
@@ -72,7 +68,7 @@ export class ClusterDrills extends Audit {
       take: (runs, last) => {
         const taken = task.take(runs, last);
         const outcome = this.known.drills.find(({ name }) => name === task.key);
-        if (outcome && describeRepeat(outcome)) taken.text = `passed this time; with its earlier run: ${taken.text}`;
+        if (outcome && describeRepeat(outcome)) taken.text += ', but its earlier failure stands';
         return last.result.verdict === 'skipped' || this.hasStoppedOnce(task.key) ? { ...taken, isOpen: true } : taken;
       },
     }));
@@ -105,7 +101,7 @@ export class ClusterDrills extends Audit {
     const membersDown = plan.state && stateLog?.latest && listMembersDown(plan.state, stateLog.latest);
     return {
       ...{ drill, isInterrupted, membersDown },
-      wasUnderWay: result?.drill?.brokenOff !== undefined && hasHit(result),
+      wasUnderWay: result?.aborted !== undefined && hasHit(result),
       hasFaultLeft:
         result?.faults.some((one) => typeof one.healingAtMs === 'number' && one.healedAtMs === null) ?? false,
       remedy: result && membersDown?.length ? findRejoinRemedy(result) : undefined,
@@ -121,7 +117,7 @@ export class ClusterDrills extends Audit {
     await this.recall([plan.closing]);
     await this.write();
     const context: StageContext = {
-      ...{ executor, store, seed: this.request.seed, mode: 'real' },
+      ...{ executor, store, seed: this.request.seed },
       listener: { ...listener, onRun: (key, ...rest) => listener.onRun((this.latest = key), ...rest) },
       onInterrupt: (key) => {
         if (hasHit(this.lastRunOf(key)?.result)) this.latest = key;
@@ -211,10 +207,10 @@ export class ClusterDrills extends Audit {
     ];
     const closing = result.drills.find(({ name }) => name === plan.closing.name);
     const drills = { drills: result.drills.filter((one) => one !== closing), ...(closing && { closing }) };
-    const own = { ...result, ...drills, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
+    const own = { ...result, ...drills, clusterName: record.cluster, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
     const compared = last && compareWithLast(own, last, plan.standard.promises.spreadMs);
     const unnoticed = describeUnnoticed(runs.flatMap(({ clients = [] }) => clients));
-    const sentences = [headlineOf(own), describeOtherMisses(own), describeMembersDown(record.stop), unnoticed];
+    const sentences = [result.headline, describeMembersDown(record.stop), unnoticed];
     const headline = [describeCutOff(record.differences) ?? [], ...sentences].flat().join(' ');
     return { ...own, headline, record: { ...record, last: compared } };
   }
@@ -237,8 +233,8 @@ export class ClusterDrills extends Audit {
   private damageBy(name: string | undefined): string | undefined {
     const outcome = this.known.drills.find((one) => one.name === name);
     const last = this.lastRunOf(name);
-    if (last?.result.drill?.brokenOff !== undefined && ['error', 'fail'].includes(last.result.verdict))
-      return last.result.drill.brokenOff;
+    if (last?.result.aborted && ['error', 'fail'].includes(last.result.verdict))
+      return last.result.aborted.cause;
     const damage = outcome?.measures.find((one) => one.run === last?.run && isDamage(one));
     return damage?.reason?.replace(/\.$/, '') ?? damage?.text;
   }

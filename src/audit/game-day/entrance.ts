@@ -5,7 +5,7 @@ import { isSameRef } from '../../infra/remote/remote.js';
 import type { Stake } from '../../cluster/state/kind.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import type { Entrance } from '../../verdict/hazards/promises.js';
-import type { Drill } from '../drills/define-drill.js';
+import type { Drill } from '../plan/plan.js';
 
 /** The way into a user's cluster, as far as drills can hit it. */
 
@@ -34,7 +34,7 @@ export function obstacleAtEntrance(
   found: FoundProject,
   entrance: Entrance | undefined,
 ): string | undefined {
-  if (!entrance || !hitsEntrance(drill)) return undefined;
+  if (!entrance?.address || !hitsEntrance(drill)) return undefined;
   const { title } = PROXY_MODELS[entrance.program];
   const { nodes = [] } = usersAddress(found, found.description.routes) ?? {};
   if (nodes.length < 2)
@@ -49,6 +49,6 @@ export function findSharedProxy(drill: Drill, found: FoundProject, entrance: Ent
   return [{ consent: program, text: `${PROXY_MODELS[program].title} also serves others, whose sessions would end.` }];
 }
 
-function hitsEntrance({ situations }: Drill): boolean {
+export function hitsEntrance({ situations }: Drill): boolean {
   return situations.some((one) => one === 'proxy-lost' || one === 'holder-lost');
 }

@@ -3,10 +3,10 @@ import { isFault, singleSteps } from '../../scenario/file/steps.js';
 import { stepTraits } from '../../scenario/steps/registry.js';
 import { failureModeOf } from '../../verdict/model/predictions.js';
 import { outageBoundMs } from '../../deployment/input/configuration.js';
-import type { Standard } from '../twin/drill-job.js';
-import type { Drill } from '../drills/define-drill.js';
+import type { Standard } from '../../rules/weigh/standard.js';
+import { hitsEntrance } from './entrance.js';
 import type { Stack } from '../../deployment/input/input.js';
-import type { Plan } from '../plan/plan.js';
+import type { Drill, Plan } from '../plan/plan.js';
 import type { Situation, Warning } from '../../rules/rule.js';
 import { LONGEST_ARCHIVER_MS } from '../../cluster/state/await-archiver.js';
 import { primaryOf, type Stake } from '../../cluster/state/kind.js';
@@ -51,29 +51,51 @@ export async function forecastOf(
   const mode =
     turns > 0
       ? 'switchover'
-      : !drill.demands.includes('leader-stays') && ofLeader
+      : !drill.situations.includes('network-blip') && ofLeader
         ? failureModeOf(ofLeader.step, patroni)
         : null;
   const isAbrupt = mode !== null && !['graceful', 'switchover', 'crash-in-place'].includes(mode);
-  const { outageMs = 0, canLoseWrites = false } = drill.forecast ?? {};
+  const faultMs = findLongestHoldMs(scenario);
+  const { outageMs, mayFailOver } = predictBySituations(drill, faultMs, standard);
   const predictedMs = mode === null ? 0 : await outageBoundMs({ stack }, mode);
-  const boundMs = Math.max(outageMs, predictedMs, isAbrupt ? failoverMs : 0);
+  const boundMs = Math.max(outageMs, predictedMs, isAbrupt || mayFailOver ? failoverMs : 0);
   const heldMs = steps.reduce((sum, { step }) => {
     const until = 'whileDown' in step && drill.isSurvived ? undefined : stepTraits(step).hold?.until;
     return sum + (typeof until === 'object' ? until.ms : 0);
   }, 0);
   const movesMs = isAbrupt ? patroni.ttlMs + REJOIN_MS : Math.max(turns, Number(mode !== null)) * REJOIN_MS;
   const apartMs = Math.max(0, turns - 1) * (RECOVERED_MS + 2 * (configuration.proxy?.interMs ?? 0));
-  const faultMs = findLongestHoldMs(scenario);
   const afterHealMs = configuration.failoverMs ?? patroni.ttlMs + patroni.loopWaitMs;
   return {
     ...(drill.isSurvived && Number.isFinite(boundMs)
       ? { outageMs: boundMs }
       : { outageMs: null, untilHealMs: faultMs + afterHealMs }),
     faultMs,
-    canLoseWrites: canLoseWrites || (isAbrupt && !promises.keepsWrites) || (mode === 'crash-in-place' && !commitsWait),
+    canLoseWrites: ((isAbrupt || mayFailOver) && !promises.keepsWrites) || (mode === 'crash-in-place' && !commitsWait),
     usualMs: AROUND_MS + heldMs + movesMs + apartMs + patroni.loopWaitMs * Math.max(1, turns),
   };
+}
+
+/** What a failure can cost although no fault takes the leader away. */
+function predictBySituations(
+  drill: Drill,
+  faultMs: number,
+  { configuration, promises }: Standard,
+): { outageMs: number; mayFailOver: boolean } {
+  const { entrance, dcsInForce, standbyLostMs = Infinity } = configuration;
+  const has = (situation: Situation): boolean => drill.situations.includes(situation);
+  const hitsStandby = drill.needs.includes('replica') && (has('standby-gone') || has('replica-behind') || drill.situations.length === 0);
+  const outageMs = Math.max(
+    // Commits wait until Patroni has named another standby.
+    hitsStandby && promises.keepsWrites ? standbyLostMs : 0,
+    // TCP doubles its wait after each lost packet, so a client notices the end of a cut late.
+    has('network-blip') ? 2 * faultMs + 2000 : 0,
+    // Only the user's supervisor and scripts decide when writes return, so the heal is the only bound.
+    hitsEntrance(drill) ? faultMs + REJOIN_MS : 0,
+  );
+  // A leader whose agent is the lost member demotes itself, and a unit may leave Patroni down until its key has expired.
+  const losesAgent = has('dcs-member-gone') && dcsInForce?.agentIsServer === true && !promises.writesWithoutDcs;
+  return { outageMs, mayFailOver: losesAgent || has('patroni-dies') || (has('holder-lost') && entrance?.isBesideNodes === true) };
 }
 
 /**
@@ -121,5 +143,5 @@ export function predictStuckMembers(warnings: readonly Warning[]): Stake[] {
 /** Those that can lose writes come last, and before them those whose outage only the heal ends. */
 export function mildestFirst(a: { drill: Drill; forecast: Forecast }, b: { drill: Drill; forecast: Forecast }): number {
   const rank = ({ forecast }: typeof a): number => (forecast.canLoseWrites ? 2 : Number(forecast.outageMs === null));
-  return rank(a) - rank(b) || a.drill.harshness - b.drill.harshness;
+  return rank(a) - rank(b) || a.drill.order - b.drill.order;
 }

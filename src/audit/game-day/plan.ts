@@ -1,8 +1,8 @@
 import { recordedDcs } from '../../cluster/components/dcs-models.js';
-import { patroniNodes, portOf } from '../../cluster/components/cluster.js';
+import { patroniNodes } from '../../cluster/components/cluster.js';
 import { LEADER_ROLES, patroniMembers, type PatroniMember } from '../../cluster/components/patroni/client.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
-import { ChaosError, EnvironmentError, NotPossibleError, UsageError } from '../../core/errors.js';
+import { EnvironmentError, NotPossibleError, UsageError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { planOf } from '../../targets/shared/plan.js';
 import { stackOfProject, type FoundProject } from '../../targets/shared/target.js';
@@ -11,16 +11,13 @@ import { promisesOf, type Configuration } from '../../verdict/hazards/promises.j
 import { configurationOf } from '../../deployment/input/configuration.js';
 import { warningsOf } from '../../rules/weigh/configuration.js';
 import { prepareDrill } from '../twin/drill-job.js';
-import { absentDrills, closingDrill, DRILLS, waysOn } from '../drills/registry.js';
-import type { Drill, RealCluster } from '../drills/define-drill.js';
 import type { Standard } from '../../rules/weigh/standard.js';
 import { entranceOf } from '../../deployment/input/entrance.js';
 import type { Input, Stack } from '../../deployment/input/input.js';
-import { chooseDrills, type Plan } from '../plan/plan.js';
+import { chooseDrills, defineRun, type Drill, type Plan } from '../plan/plan.js';
 import type { AuditRequest } from '../input/request.js';
-import type { DrillOutcome, DrillRecord } from '../result.js';
+import type { DrillOutcome } from '../result.js';
 import { assumeConsent, findNeighbours } from '../../targets/shared/consent.js';
-import { seconds } from '../drills/parts.js';
 import { entranceOn, findSharedProxy, obstacleAtEntrance } from './entrance.js';
 import { forecastCutOff, forecastOf, mildestFirst, predictStuckMembers, type Forecast } from './forecast.js';
 import { planRound, type Round } from './round.js';
@@ -29,6 +26,9 @@ import type { Stake } from '../../cluster/state/kind.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { refuseState } from '../../cluster/state/registry.js';
 import { isLacking, predictImpact, stakesOf } from '../../targets/shared/stakes.js';
+import { Duration } from '../../core/duration.js';
+import { listFailures } from '../../scenario/file/failures.js';
+import { stepSchema } from '../../scenario/steps/registry.js';
 
 interface PlannedDrill {
   drill: Drill;
@@ -52,8 +52,6 @@ export interface DrillPlan extends Plan {
   closing: Drill;
   /** In the order of `drills`. */
   planned: PlannedDrill[];
-  /** Also those that only a twin can take, which no objective needs here. */
-  whyLeftOut: DrillRecord['leftOut'];
   /** What each chosen drill can touch of the cluster's state, also one that is left out for it. */
   stakes: (Stake & { drill: string })[];
   state?: StateReading | undefined;
@@ -63,7 +61,7 @@ export interface DrillPlan extends Plan {
   earlier: readonly DrillOutcome[];
 }
 
-const ONLY_ON_TWIN = 'Only `audit` does this, on a twin.';
+const ONLY_ON_COPY = 'Only `audit` does this, on a copy.';
 
 /** The members as the DCS lists them. @throws EnvironmentError if none leads. */
 export async function membersOf(found: FoundProject): Promise<{ members: PatroniMember[]; leader: string }> {
@@ -98,36 +96,35 @@ export async function planDrills(
   const configuration = { ...ofCluster, entrance: entranceOn(found, read && entranceOf(read)) };
   const standard = { configuration, promises: promisesOf(configuration), objectives };
   const leader = request.leader ?? now;
-  const ports = [...new Set(patroniNodes(found).map((node) => portOf(node, 'postgres').container))];
   const { synchronousMode = false, synchronousNodeCount = 1 } = found.settings;
   const delayed = state?.members.flatMap(({ name, server }) => (server?.applyDelayMs ? name : [])) ?? [];
   const { version } = configuration;
   const round = planRound(leader, { members, synchronousMode, synchronousNodeCount, delayed, version });
-  const cluster = { ...standard, leader, turns: round.turns, ports, isLocal: !found.target.refuse };
-  const { ways, twinOnly } = realDrills(cluster);
-  const firstWays = ways.map(([first]) => first);
-  const chosen = chooseDrills(firstWays, request.drills);
-  const whyLeftOut = [
-    ...chosen.leftOut.map(({ name }) => ({ name, reason: 'Not among --drills.' })),
-    ...twinOnly.map((name) => ({ name, reason: ONLY_ON_TWIN })),
-    ...absentDrills(standard),
-  ];
+  const input = { ...(read ?? { stack: usersStack }), accepted: request.accepted };
+  const chosen = chooseDrills({ ...input, stack: usersStack }, standard, request.drills);
+  const isReal = ({ onlyOnCopy, situations }: Drill): boolean =>
+    onlyOnCopy === undefined && (round.turns.length > 0 || !situations.includes('each-node-leads'));
   const { whyNoDcs } = found;
-  if (whyNoDcs !== undefined)
-    whyLeftOut.push(...drillsOfDcs(cluster).map((name) => ({ name, reason: sentence(whyNoDcs) })));
+  const ofDcs = listFailures().filter(({ acceptance }) => acceptance.needs.some((need) => need.startsWith('dcs')));
+  const whyLeftOut = [
+    ...chosen.whyLeftOut.map(({ name, reason }) => ({
+      name,
+      reason: whyNoDcs !== undefined && ofDcs.some((one) => one.name === name) ? sentence(whyNoDcs) : reason,
+    })),
+    ...chosen.drills.flatMap(({ name, onlyOnCopy }) => (onlyOnCopy ? { name, reason: `${onlyOnCopy} ${ONLY_ON_COPY}` } : [])),
+  ];
   if (!chosen.leftOut.some(({ situations }) => situations.includes('each-node-leads')))
     whyLeftOut.push(
       ...round.leftOut.map(({ member, reason }) => ({ name: `the switchover to ${member}`, reason: sentence(reason) })),
     );
   const possible: PlannedDrill[] = [];
   const stakes: DrillPlan['stakes'] = [];
-  const input = read ?? { stack: usersStack };
   const warnings = await warningsOf(input, objectives);
   const situation = { found, usersStack, standard, request, state, finished, warnings, round };
-  for (const each of ways.filter(([first]) => chosen.drills.includes(first))) {
-    const tried = await firstPossible(each, situation);
-    stakes.push(...tried.stakes.map((stake) => ({ ...stake, drill: each[0].name })));
-    if ('reason' in tried) whyLeftOut.push({ name: each[0].name, reason: tried.reason });
+  for (const drill of chosen.drills.filter(isReal)) {
+    const tried = await tryDrill(withRound(drill, round, standard), situation);
+    stakes.push(...tried.stakes.map((stake) => ({ ...stake, drill: drill.name })));
+    if ('reason' in tried) whyLeftOut.push({ name: drill.name, reason: tried.reason });
     else possible.push(tried);
   }
   // A plan without drills is still worth showing where it says which consent they need.
@@ -136,11 +133,11 @@ export async function planDrills(
     const lines = reasons.map(({ name, reason }) => `\n  ${name}: ${reason}`);
     throw new NotPossibleError(`none of these drills is possible on ${found.scope}:${lines.join('')}`);
   }
-  const closing = closingDrill(cluster);
+  const closing = defineClosing(leader, standard);
   // After `--resume`, the return of the primary role may be the only run that moves it.
   if (now !== leader && round.whyNoReturn === undefined)
     stakes.push(
-      ...(await firstPossible([closing], situation)).stakes.map((stake) => ({ ...stake, drill: closing.name })),
+      ...(await tryDrill(closing, situation)).stakes.map((stake) => ({ ...stake, drill: closing.name })),
     );
   const planned = possible.toSorted(mildestFirst);
   const inOrder = planned.map(({ drill }) => drill);
@@ -152,28 +149,29 @@ export async function planDrills(
     dnsName: found.dnsName,
     warnings,
     drills: withFailsafeOver(inOrder, standard),
-    leftOut: firstWays.filter(({ name }) => !inOrder.some((one) => one.name === name)),
+    leftOut: [...chosen.drills, ...chosen.leftOut].filter((drill) => isReal(drill) && !inOrder.some(({ name }) => name === drill.name)),
   };
 }
 
-/** The drills that apply to a user's cluster, each with the ways to do it, and the names of those that need a twin. */
-export function realDrills(cluster: RealCluster): { ways: [Drill, ...Drill[]][]; twinOnly: string[] } {
-  const all = DRILLS.map((kind) => ({ name: kind.name, ways: waysOn(kind, cluster) }));
-  return {
-    ways: all.flatMap(({ ways }): [Drill, ...Drill[]][] => {
-      const [first, ...others] = ways === 'twin-only' ? [] : ways;
-      return first ? [[first, ...others]] : [];
-    }),
-    twinOnly: all.flatMap(({ name, ways }) => (ways === 'twin-only' ? name : [])),
-  };
+/** Hands the primary role to a member, and waits for a healthy cluster. */
+function leadTo(member: string, { configuration: { patroni } }: Standard): { lead: string; timeout: string } {
+  return { lead: member, timeout: `${40_000 + 5 * patroni.loopWaitMs}ms` };
 }
 
-/** The names of the drills that would also apply if the members of the DCS were within reach. */
-function drillsOfDcs(cluster: RealCluster): string[] {
-  const namesOn = (one: RealCluster): string[] => realDrills(one).ways.map(([{ name }]) => name);
-  const without = namesOn(cluster);
-  const all = namesOn({ ...cluster, configuration: { ...cluster.configuration, dcsMembers: 3 } });
-  return all.filter((name) => !without.includes(name));
+/** Only the members that switchovers reach without risk get their turn. The round ends where the day began. */
+function withRound(drill: Drill, { turns }: Round, standard: Standard): Drill {
+  if (!drill.situations.includes('each-node-leads')) return drill;
+  const isPartial = turns.length < standard.configuration.nodes.length;
+  const title = isPartial ? `The primary role goes to ${turns.join(', then to ')}` : drill.title;
+  const steps = turns.map((member) => stepSchema.parse(leadTo(member, standard)));
+  return { ...drill, title, adjust: (scenario) => Object.assign(scenario, { title, steps }) };
+}
+
+/** Ends a game day that has left the primary role elsewhere. As a run, it has the lease and the checks of any other. */
+function defineClosing(leader: string, standard: Standard): Drill {
+  const run = { name: 'lead-returns', title: `${leader} is the leader again`, steps: [leadTo(leader, standard)] };
+  const expect = { leader: 'any', writeOutage: 'any', readsOnPrimary: '>= 0' } as const;
+  return defineRun({ ...run, recoveryTimeout: '15s', expect }, ['handover']);
 }
 
 /** After failsafe mode the replicas take part in no election for ttl, which the next drill would count as an outage. */
@@ -184,7 +182,8 @@ function withFailsafeOver(drills: readonly Drill[], { configuration: { patroni }
     const next = drills[index + 1];
     if (!patroni.failsafeMode || !hitsDcs(drill) || hitsDcs(next) || next?.situations.includes('standby-gone'))
       return drill;
-    return { ...drill, steps: [...drill.steps, { wait: seconds(patroni.ttlMs) }] };
+    const after = new Duration(patroni.ttlMs, `${patroni.ttlMs}ms`);
+    return { ...drill, adjust: (scenario) => Object.assign(scenario, { after }) };
   });
 }
 
@@ -219,8 +218,6 @@ async function configurationOfCluster(
     nodes: members.map(({ name, tags }) => ({ name, label: name, tags: readTags(tags, inForce.version) })),
     failoverMs: Math.max(inForce.failoverMs ?? 0, failoverMs),
     standbyLostMs: Math.max(inForce.standbyLostMs ?? 0, standbyLostMs),
-    // The real supervisor is there, whether it was read or not.
-    knowsUnits: true,
   };
 }
 
@@ -229,19 +226,16 @@ interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state' | '
   request: AuditRequest;
 }
 
-/** The first way to do a drill that passes the checks of a run, or else why the last does not, with the remedy. */
-async function firstPossible(
-  ways: readonly Drill[],
+/** Plans a drill that passes the checks of a run, or else says why it does not, with the remedy. */
+async function tryDrill(
+  drill: Drill,
   { found, usersStack, standard, request, state, finished, warnings, round }: Situation,
 ): Promise<PlannedDrill | { reason: string; stakes: Stake[] }> {
   const { entrance } = standard.configuration;
-  let unconsented: Stake[] | undefined;
-  const refusals: ChaosError[] = [];
-  for (const drill of ways) {
     const reason = obstacleAtEntrance(drill, found, entrance);
     if (reason !== undefined) return { reason, stakes: [] };
     try {
-      const { scenario } = await prepareDrill(drill, usersStack, standard, request);
+      const { scenario } = await prepareDrill({ drill, standard, input: { stack: usersStack, accepted: request.accepted ?? {} } }, request);
       await requireFit(scenario);
       const own = state ? stakesOf(scenario, found, state) : [];
       const others = findNeighbours(scenario, found).filter(
@@ -258,10 +252,7 @@ async function firstPossible(
         ),
       );
       const stakes = finished.includes(drill.name) ? [] : all;
-      if (stakes.some((stake) => isLacking(stake, found.target.consent))) {
-        unconsented ??= stakes;
-        continue;
-      }
+      if (stakes.some((stake) => isLacking(stake, found.target.consent))) return { reason: 'More consent is needed.', stakes };
       const actions = planOf(scenario, found).flatMap(({ action }) => action ?? []);
       const forecast = await forecastOf(drill, scenario, usersStack, standard);
       if (state && stakes.some(({ cutsOff }) => cutsOff))
@@ -276,10 +267,6 @@ async function firstPossible(
       };
     } catch (error) {
       if (!(error instanceof NotPossibleError || error instanceof UsageError)) throw error;
-      refusals.push(error);
+      return { reason: [sentence(error.message), error.hint].filter(Boolean).join(' '), stakes: [] };
     }
-  }
-  if (unconsented) return { reason: 'More consent is needed.', stakes: unconsented };
-  const { message = '', hint } = refusals.at(-1) ?? {};
-  return { reason: [sentence(message), hint].filter(Boolean).join(' '), stakes: [] };
 }

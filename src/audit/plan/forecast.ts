@@ -1,12 +1,11 @@
 import { needsStandby } from '../../verdict/hazards/promises.js';
 import { isExpectedIn, showsIn, HARMS_OF, OBJECTIVES } from '../../rules/weigh/failure.js';
-import type { Drill } from '../drills/define-drill.js';
-import type { ObjectiveName } from '../../rules/weigh/standard.js';
-import type { Plan } from './plan.js';
+import type { ObjectiveName, Untested } from '../../rules/weigh/standard.js';
+import type { Drill, Plan } from './plan.js';
 import type { ObjectiveForecast, ObjectiveOutcome } from '../result.js';
 import type { Warning } from '../../rules/rule.js';
-import { findDoubt } from '../findings/stakes.js';
 import { isOpenWithoutDrills } from '../../rules/weigh/untested.js';
+import { mayCause } from '../../rules/weigh/may-cause.js';
 
 /** What the drills will show, by the promises of the configuration and the symptoms of its warnings. */
 
@@ -43,10 +42,18 @@ function listRisksIn(drill: Drill, warning: Warning, { standard }: Plan): Risk[]
   return (warning.symptoms ?? []).flatMap((symptom) => {
     const { harm: kind, check, isExpected } = symptom;
     const objective = OBJECTIVES.find((name) => HARMS_OF[name].includes(kind));
-    if (!objective || isExpected === false || !showsIn(drill, symptom) || drill.forces?.includes(kind)) return [];
+    if (!objective || isExpected === false || !showsIn(drill, symptom)) return [];
     if (objective === 'rto' && standard.objectives.rtoMs === undefined) return [];
-    const doubt = findDoubt({ kind, check, misses: objective }, warning, { ...standard, drill });
-    return { objective, drill: drill.name, isCertain: isExpectedIn(drill, symptom) && !warning.isGuess && !doubt };
+    const isSure = isExpectedIn(drill, symptom) && !warning.isGuess && !warning.restsOn;
+    // `markAssumed` has weighed these parts against the mistake, which has stayed certain.
+    const isWeighed = (one: Untested): boolean =>
+      one.kind === 'unread' && (warning.rulesOut === objective || one.part === 'cluster');
+    const isOfWay = drill.situations.some((one) => one === 'proxy-lost' || one === 'holder-lost');
+    const circumstances = { ...standard, failure: drill, missesWithAnyWay: !drill.isSurvived && !isOfWay };
+    const isInDoubt = standard.untested?.some(
+      (part) => !isWeighed(part) && mayCause(part, { kind, check, misses: objective }, circumstances),
+    );
+    return { objective, drill: drill.name, isCertain: isSure && !isInDoubt };
   });
 }
 
@@ -103,7 +110,7 @@ export function sortByWarnings(drills: readonly Drill[], warnings: readonly Warn
     if (pointing.some(({ rulesOut }) => rulesOut)) return 0;
     return pointing.length > 0 ? 1 : 2;
   };
-  // The list has the longest first, which fills several twins best. The first finding should come soon, though.
-  const certain = drills.filter((drill) => rank(drill) === 0).toReversed();
-  return [...certain, ...drills.filter((drill) => rank(drill) > 0).toSorted((a, b) => rank(a) - rank(b))];
+  // The harshest take longest, and fill several twins best if they come early. The first finding should come soon, though.
+  const certain = drills.filter((drill) => rank(drill) === 0);
+  return [...certain, ...drills.filter((drill) => rank(drill) > 0).toReversed().toSorted((a, b) => rank(a) - rank(b))];
 }

@@ -7,14 +7,12 @@ import { SEVERITY_TITLES } from '../../rules/rule.js';
 import type { AuditResult, Finding, FixStatus, ObjectiveOutcome, Remark } from '../result.js';
 import { lacksSource } from '../findings/verdict.js';
 import {
-  describeDrill,
   describeFigure,
   describeState,
   isDecisive,
   listObjectives,
   objectiveCards,
   OBJECTIVE_STATES,
-  openDrills,
   qualify,
   quoteRun,
   sentence,
@@ -55,7 +53,7 @@ export function compactLists(result: AuditResult, screen: Screen, room: number):
     if (fits(groups)) return groups;
   }
   const decisive = result.warnings.filter((one) => isDecisive(one, result));
-  const least = Math.max(1, result.findings.filter(({ standsApart }) => !standsApart).length + decisive.length);
+  const least = Math.max(1, result.findings.length + decisive.length);
   for (let count = Math.max(least, items.length - 1); ; count -= 1) {
     const groups = [...groupsOf(short.slice(0, count), screen), toLines(describeOmitted(items.slice(count)), screen)];
     if (count === least || fits(groups)) return groups;
@@ -103,17 +101,10 @@ function itemsOf(result: AuditResult): Item[] {
         : [],
     ].flat(),
   });
-  const line = (group: string, title: string): Item => ({ group, title, tags: [] });
   return [
-    ...findings.filter(({ standsApart }) => !standsApart).map(ofFinding),
+    ...findings.map(ofFinding),
     ...warnings.filter((one) => one.accepted === undefined).map(ofWarning),
-    ...[...Map.groupBy(openDrills(result), describeDrill)].map(([why, same]) =>
-      line('Without a result', `${same.map(({ name }) => name).join(', ')}: ${why}`),
-    ),
-    ...findings
-      .filter(({ standsApart }) => standsApart)
-      .map(({ harm }) => line('No configuration survives (not part of the verdict)', `${harm.drill}: ${harm.text}`)),
-    ...(accepted.length > 0 ? [line('Accepted', accepted.join(', '))] : []),
+    ...(accepted.length > 0 ? [{ group: 'Accepted', title: accepted.join(', '), tags: [] }] : []),
   ];
 }
 
@@ -123,12 +114,11 @@ function ofFinding(finding: Finding): Item {
     cause?.at ?? at,
     cause ? cause.rule : advice === undefined && 'no rule knows its cause',
     hasRivals === true && 'one possible cause',
-    harm.assumption !== undefined && 'rests on an assumption',
     cause?.accepted !== undefined && 'accepted',
     cause && describeFix(finding),
   ];
   return {
-    group: 'Shown by the drills',
+    group: 'Shown by the runs',
     title: cause ? cause.title : harm.when,
     measured: qualify(`${harm.drill}: ${harm.text}`, harm),
     detail: cause ? undefined : (advice ?? (harm.unit === 'times' ? quoteRun(finding) : undefined)),

@@ -1,36 +1,20 @@
-import { formatDuration } from '../../core/units.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { byGravity } from '../findings/diagnose.js';
-import { drillNamed } from '../drills/registry.js';
-import { cancelledIn, harmsOf, observationsOf } from '../findings/outcomes.js';
-import { describeFailedCheck } from '../findings/readings.js';
-import { allDrills, type DrillOutcome, type ObjectiveOutcome, type Observation, type Remark } from '../result.js';
-import { lacksSource, verdictOf, type Judged } from '../findings/verdict.js';
-import { measureOf } from './drill-rows.js';
-import { describeState, listObjectives, nameOfObjective, qualify, sentence, shownObjectives } from './words.js';
+import { type ObjectiveOutcome, type Observation, type Remark } from '../result.js';
+import { lacksSource, type Judged } from '../findings/verdict.js';
+import { describeFigure, listObjectives, sentence, shownObjectives } from './words.js';
+import { runIndex, type FoundRun } from '../../verdict/report/run-index/run-index.js';
+import { headlineOf as countRuns } from '../../verdict/report/run-index/totals.js';
 
 type Headline = [first: string, second: string];
 
 /**
- * Two short sentences: the worst result, and where to start. They are made of kinds, numbers, names and rules' titles,
+ * Short sentences: the worst result, where to start, and how many runs passed. They are made of kinds, numbers, names and rules' titles,
  * never of a run's text. They name no change, since a change is never shown without its preconditions and cost.
  */
-export function headlineOf(judged: Judged): string {
-  return (judged.state === 'static' ? summarizeFiles(judged) : summarizeDrills(judged)).map(sentence).join(' ');
-}
-
-/** The sentence with each missed objective that `headlineOf` does not name after drills. Empty if there is none. */
-export function describeOtherMisses({ objectives, state }: Judged): string[] {
-  const first = findGravestMiss(objectives);
-  const others = objectives.filter((one) => one.state === 'missed' && one.worst !== first);
-  // Without a measured miss, the headline has named what the settings rule out.
-  if (state === 'static' || others.length < (first ? 1 : 2)) return [];
-  const parts = others.map((one) => `${listObjectives([one])} (${describeState(one)})`);
-  return [`${first ? 'Also missed' : 'Missed'}: ${parts.join('; ')}.`];
-}
-
-function findGravestMiss(objectives: readonly ObjectiveOutcome[]): Observation | undefined {
-  return objectives.flatMap(({ worst }) => (worst?.misses ? worst : [])).toSorted(byGravity)[0];
+export function headlineOf(judged: Judged, runs: readonly FoundRun[]): string {
+  if (judged.state === 'static') return summarizeFiles(judged).map(sentence).join(' ');
+  return [...summarizeObjectives(judged).map(sentence), countRuns(runIndex(runs))].join(' ').trim();
 }
 
 function summarizeFiles(judged: Judged): Headline {
@@ -66,22 +50,17 @@ function summarizeRuledOut({ objectives, warnings, findings }: Judged): Headline
   return missed.length > 0 ? [`the files rule out ${listObjectives(missed)}`, 'the report says why'] : undefined;
 }
 
-function summarizeDrills(judged: Judged): Headline {
-  const { objectives } = judged;
-  const miss = findGravestMiss(objectives);
-  if (miss) return [describeHarm(miss, judged), pointToFinding(miss, judged)];
-  const ruledOut = summarizeRuledOut(judged);
-  if (ruledOut) return ruledOut;
-  const drills = allDrills(judged);
-  if (observationsOf(drills).length === 0) return ['no drill has a result', 'no objective is decided'];
-  const [harm] = harmsOf(drills).toSorted(byGravity);
-  if (verdictOf(judged) !== 'pass') {
-    const open = objectives.filter(({ state }) => state === 'unknown');
-    return [harm ? describeHarm(harm, judged) : describeLongestOutage(judged), describeUndecided(open, judged)];
+function summarizeObjectives(judged: Judged): string[] {
+  const { objectives, findings } = judged;
+  const [miss] = objectives.flatMap(({ worst }) => (worst?.misses ? worst : [])).toSorted(byGravity);
+  const [missed = [], open = []] = ['missed', 'unknown'].map((state) => objectives.filter((one) => one.state === state));
+  if (miss) {
+    const summary = `${listObjectives(missed)} ${missed.length > 1 ? 'are' : 'is'} missed: ${describeFigure(miss)}`;
+    return [summary, pointToFinding(miss, findings)];
   }
-  if (harm) return [`no objective is missed, but ${describeHarm(harm, judged)}`, pointToFinding(harm, judged)];
-  const kept = isEveryWriteKept(drills) ? ', and no acknowledged write was lost' : '';
-  return [`all objectives met${kept}`, describeLongestOutage(judged)];
+  const hasOpenRun = judged.drills.some(({ state }) => state !== 'passed');
+  const isOpen = open.length > 0 || hasOpenRun || judged.state !== 'complete' || judged.error !== undefined;
+  return summarizeRuledOut(judged) ?? [isOpen ? describeUndecided(open, judged) : 'all objectives met'];
 }
 
 const UNTESTED: Readonly<Record<NonNullable<ObjectiveOutcome['untested']>, string>> = {
@@ -111,74 +90,8 @@ function pointToTest({ questions }: Judged): string {
   return first.breaksCluster ? 'run patroni-chaos drill, which breaks your cluster' : `settle it with ${first.command}`;
 }
 
-function describeLongestOutage(judged: Judged): string {
-  const outages = observationsOf(allDrills(judged)).filter(({ kind, isForced }) => kind === 'outage' && !isForced);
-  const [longest] = outages.toSorted(byGravity);
-  if (!longest) return 'no write outage was judged';
-  const among = `in ${formatCount(new Set(outages.map(({ drill }) => drill)).size, 'drill')}`;
-  const worst = longest.value > 0 ? `at worst ${describeHarm(longest, judged)}` : 'no failure stopped the writes';
-  return verdictOf(judged) === 'pass' ? worst : `${among}, ${worst}`;
-}
-
-/** Every drill that has run must have shown it: one that could not tell may have lost writes. */
-function isEveryWriteKept(drills: readonly DrillOutcome[]): boolean {
-  const { lost, unknown } = cancelledIn(drills);
-  const hasKept = ({ run, measures }: DrillOutcome): boolean => {
-    const loss = measureOf(measures, 'loss');
-    return run === null || (loss?.value === 0 && loss.erased === undefined);
-  };
-  return lost + unknown === 0 && drills.every(hasKept);
-}
-
-/** "the loss of the DCS stopped writes for 64.7 s (RTO 45 s)" */
-function describeHarm(harm: Observation, { objectives }: Judged): string {
-  const { kind, value, worstMs, unit, lastsUntilHeal, isHealed, unended, sign, check } = harm;
-  const { failure } = drillNamed(harm.drill);
-  const formatLimit = (name: ObjectiveOutcome['name']): string => {
-    const objective = objectives.find((one) => one.name === name && one.limit !== null);
-    return objective ? ` (${nameOfObjective(objective)})` : '';
-  };
-  const worstTiming = worstMs === undefined ? '' : `, or ${formatDuration(worstMs)} with the worst timing`;
-  const atWorst = harm.endlessWait === undefined ? worstTiming : ', and at worst without end';
-  const length = lastsUntilHeal
-    ? `for as long as it lasted${formatLimit('rto')}`
-    : `for ${unended || isHealed ? 'at least ' : ''}${formatDuration(value)}${atWorst}${formatLimit('rto')}`;
-  switch (kind) {
-    case 'no-cluster':
-      return `even before any fault, ${sign === 'no-way-in' ? 'clients did not reach the cluster' : 'the twin formed no working cluster'}`;
-    case 'split-brain':
-      if (unit !== 'writes') return 'even before any fault, the twin had more than one primary';
-      return qualify(`${failure} let a second primary take ${formatCount(value, 'write')}`, harm);
-    case 'loss':
-      return `${failure} lost ${formatCount(value, 'acknowledged write')}${formatLimit('rpo')}`;
-    case 'outage':
-      return `${failure} stopped writes ${unended === 'for-good' ? 'indefinitely' : length}`;
-    case 'hang':
-      if (harm.serviceDown) return `the service ${harm.serviceDown} did not recover from ${failure}`;
-      return `${failure} left clients hanging ${length}`;
-    case 'unanswered':
-      return `${failure} left ${formatCount(value, 'session')} without an answer`;
-    case 'misroutes':
-      return `${failure} sent ${formatCount(value, 'session')} for writes to a replica`;
-    case 'no-route':
-      return `after ${failure}, clients were not served`;
-    case 'no-lead':
-      return 'a node could not take the primary role';
-    case 'stuck':
-      return `${failure} left a node out of the cluster`;
-    case 'failed-check':
-      return `after ${failure}, ${describeFailedCheck(check ?? '')}`;
-    case 'read-outage':
-      return `${failure} stopped reads for as long as it lasted`;
-    case 'failover':
-      return `${failure} demoted the leader`;
-    case 'stale-reads':
-      return `${failure} kept serving old rows`;
-  }
-}
-
 /** Points to the finding that has this very harm. */
-function pointToFinding({ drill, kind, check }: Observation, { findings }: Judged): string {
+function pointToFinding({ drill, kind, check }: Observation, findings: Judged['findings']): string {
   const finding = findings.find(({ harm, others }) =>
     [harm, ...others].some((one) => one.isHarm && one.drill === drill && one.kind === kind && one.check === check),
   );

@@ -1,44 +1,23 @@
-import { renderProperties, testcase, totals, type Case } from '../../verdict/report/junit.js';
-import { isDeciding } from '../drills/registry.js';
-import { allDrills, type AuditResult, type DrillOutcome, type ObjectiveOutcome } from '../result.js';
+import { renderJUnit, type Case } from '../../verdict/report/junit.js';
+import { runIndex, type FoundRun } from '../../verdict/report/run-index/run-index.js';
+import type { AuditResult, ObjectiveOutcome } from '../result.js';
 import { describeCaveats } from './caveats.js';
 import { describeRehearsal } from './runbook.js';
-import {
-  describeCause,
-  describeDrill,
-  describeWorst,
-  formatDrillState,
-  nameOfObjective,
-  remedyRows,
-  rowsOf,
-  commandOf,
-} from './words.js';
+import { commandOf, describeCause, describeWorst, listUnrun, nameOfObjective, remedyRows } from './words.js';
 
-/** A case for each objective and each drill. As the exit code, only what misses an objective is a failure. */
-export function renderJUnit(result: AuditResult): string {
-  const { objectives, state, error, durationMs } = result;
-  const command = commandOf(result);
-  const leftOut = result.record?.leftOut ?? [];
+/** The suites of the runs, as `run --junit` writes them, after one suite for the objectives. */
+export function renderAuditJUnit(result: AuditResult, runs: readonly FoundRun[]): string {
+  const { objectives, error } = result;
+  const name = commandOf(result);
   const cases: Case[] = [
-    ...(error === undefined ? [] : [{ name: command, outcome: 'error' as const, message: error, body: '' }]),
+    ...(error === undefined ? [] : [{ name, outcome: 'error' as const, message: error, body: '' }]),
     ...objectives.map((objective) => ofObjective(objective, result)),
-    ...(state === 'static' ? [] : allDrills(result).map((drill) => ofDrill(drill, result))),
-    ...leftOut.map(({ name, reason }): Case => ({ name, outcome: 'skipped', message: reason, body: '' })),
+    ...listUnrun(result).map((one): Case => ({ name: one.name, outcome: 'skipped', message: one.reason, body: '' })),
     ...ofFiles(result),
     ...ofRunbook(result),
   ];
-  const seconds = (ms: number): string => (ms / 1000).toFixed(3);
-  const sums = `${totals(cases)} time="${seconds(durationMs)}"`;
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="patroni-chaos" ${sums}>`,
-    `  <testsuite name="${command}" ${sums}>`,
-    ...renderProperties(result),
-    ...cases.flatMap((one) => testcase(one, { scenario: command }, seconds(durationMs / cases.length))),
-    '  </testsuite>',
-    '</testsuites>',
-    '',
-  ].join('\n');
+  const results = runIndex(runs).rows.map((row) => row.result);
+  return renderJUnit(results, [], { name, cases, stamp: result });
 }
 
 function describeWarnings({ warnings }: AuditResult): string {
@@ -72,14 +51,3 @@ function ofObjective(objective: ObjectiveOutcome, result: AuditResult): Case {
   return { name: nameOfObjective(objective), outcome, message, body };
 }
 
-function ofDrill(drill: DrillOutcome, { findings }: AuditResult): Case {
-  const { name, state, measures } = drill;
-  const own = findings.filter(({ harm, others }) => [harm, ...others].some((one) => one.drill === name));
-  const body = own.flatMap((finding) => rowsOf(finding).map((row) => row.join(': '))).join('\n');
-  const message = describeDrill(drill) || formatDrillState(state);
-  if (measures.some(({ misses, doubt }) => misses && doubt === undefined))
-    return { name, outcome: 'failure', message, body };
-  if (own.some(({ standsApart }) => standsApart)) return { name, outcome: 'skipped', message, body };
-  if (state === 'error' && isDeciding(name)) return { name, outcome: 'error', message, body };
-  return { name, outcome: state === 'passed' ? 'passed' : 'skipped', message, body };
-}

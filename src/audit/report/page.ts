@@ -16,18 +16,18 @@ import { SEVERITY_TITLES } from '../../rules/rule.js';
 import { describeSubjects } from '../../rules/weigh/assumptions.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
-import type { AuditResult, Finding, Observation, Remark, DrillOutcome } from '../result.js';
+import type { AuditResult, Finding, Observation, Remark } from '../result.js';
 import { describeNext } from '../../rules/weigh/untested.js';
 import { describeCaveats } from './caveats.js';
-import { CHART_STYLE } from './drill-chart.js';
-import { leftOutSection, overviewSection, tableSection, byReason } from './drill-table.js';
 import { filesSection } from './files.js';
-import { describePlacement, describeUntried } from '../../verdict/report/placement.js';
 import { questionBlocks } from './questions.js';
 import { recordSections } from './record.js';
 import { describeRehearsal, runbookSection } from './runbook.js';
 import {
+  byReason,
   codedRows,
+  describeMeasures,
+  listUnrun,
   describeAudit,
   describeCause,
   describeObservation,
@@ -41,56 +41,76 @@ import {
   verdictLabel,
   commandOf,
 } from './words.js';
+import { indexPage } from '../../verdict/report/run-index/page.js';
+import type { FoundRun } from '../../verdict/report/run-index/run-index.js';
+import type { Comparison } from '../../verdict/report/run-index/chart.js';
 
-const STYLE = `${CHART_STYLE}h1{font-size:22px;text-wrap:pretty}#drills :is(td,th){overflow-wrap:normal}
+const STYLE = `h1{font-size:22px;text-wrap:pretty}
 h2 .verdict{font-size:11.5px;margin:0 0 0 8px;vertical-align:2px;white-space:nowrap}
 #warnings h3{font-size:14px}
 li{margin:0 0 4px}li pre{margin:4px 0 10px}li .rows{margin:4px 0 14px}section details{margin:8px 0}
 @media (max-width:720px){.cards{grid-template-columns:1fr}h1{font-size:18px}}
 @media screen and (max-width:720px){li .rows{display:block}li .rows dt{margin-top:4px}.chart-box{overflow-x:auto}.chart-box>svg{min-width:640px}}
 @media print{main{padding:0 2px}h1{font-size:18px}section{font-size:13px}.cards{grid-template-columns:repeat(4,1fr)}
-#overview,[id^=finding-]{break-inside:avoid}#drills thead{display:table-header-group}#drills tr{display:table-row}
-#drills :is(td,th){display:table-cell;font-size:10.5px;padding:3px 6px 3px 0}#drills td::before{content:none}}
+[id^=finding-]{break-inside:avoid}}
 `;
 
-/** report.html and report.md. */
-export function auditPage(result: AuditResult): Document {
+/** report.html and report.md: the index of the runs, with the objectives, warnings and fixes on top. */
+export function auditPage(result: AuditResult, runs: readonly FoundRun[] = []): Document {
   const { headline, error, runbook } = result;
   const verdict = verdictLabel(result);
   const alarms = [error ?? '', runbook?.status === 'failed' ? describeRehearsal(runbook, null) : ''];
+  const index = indexPage(runs, result, {
+    aboveChart: [
+      { cards: objectiveCards(result, describeWorst) },
+      { id: 'questions', title: 'Open questions', blocks: questionBlocks(result) },
+    ],
+    belowChart: adviceSections(result),
+    comparison: compareRuns(result),
+  });
   return {
     title: `${verdict.label} ${commandOf(result)}`,
     verdict,
     subject: [strong(commandOf(result)), ' ', soft(describeAudit(result))],
     headline,
     notes: [describeCaveats(result), alarms.map((text) => ({ text, style: 'alarm' })), pointers(result)],
-    blocks: [
-      { cards: objectiveCards(result, describeWorst) },
-      { id: 'questions', title: 'Open questions', blocks: questionBlocks(result) },
-      overviewSection(result),
-      detailSections(result),
-    ],
-    style: STYLE,
+    blocks: [index.blocks, detailSections(result)],
+    style: `${index.style}${STYLE}`,
   };
 }
 
-/** All but the verdict and the objectives, the gravest first. */
-export function detailSections(result: AuditResult): Block[] {
+/** What the same failures cost after the runbook, or on the last game day. */
+function compareRuns({ record, runbook }: AuditResult): Comparison {
+  const others = (record ? record.last?.drills : runbook?.repeated) ?? [];
+  const bars = others
+    .filter(({ measures }) => measures.length > 0)
+    .map(({ name, measures }) => {
+      const ms = measures.find(({ kind }) => kind === 'outage')?.value ?? 0;
+      return [name, { ms, text: describeMeasures(measures) }] as const;
+    });
+  return { label: record ? 'last game day' : 'after the runbook', bars: new Map(bars) };
+}
+
+/** The findings, the warnings and their fixes, the gravest first. */
+export function adviceSections(result: AuditResult): Block[] {
   const differences = result.record?.differences;
   return [
     ...findingSections(result),
     differences?.length ? differencesSection({ differences }) : false,
-    tableSection(result),
-    foldOnPage(placementSection(result)),
-    leftOutSection(result),
-    result.state !== 'static' && recordSections(result),
     warningSection(result),
+    runbookSection(result),
+  ];
+}
+
+/** What was not tested, and what the result rests on. */
+export function detailSections(result: AuditResult): Block[] {
+  return [
+    { id: 'left-out', title: 'Left out', blocks: { list: byReason(listUnrun(result)) } },
+    result.state !== 'static' && recordSections(result),
     listUntested(result),
     clusterSection(result),
     { only: ['html', 'markdown'], blocks: foldOnPage(filesSection(result)) },
-    runbookSection(result),
     foldOnPage(acceptedSection(result)),
-    apartSection(result),
     {
       id: 'limits',
       title: `What this ${commandOf(result)} cannot show`,
@@ -125,8 +145,7 @@ function clusterSection(result: AuditResult): Block {
 }
 
 function findingSections({ findings }: AuditResult): Section[] {
-  const own = findings.filter(({ standsApart }) => !standsApart);
-  return own.map((finding, index) => {
+  return findings.map((finding, index) => {
     const { harm, cause, isUnreachable } = finding;
     const badge = isUnreachable
       ? 'no setting meets the objective'
@@ -206,22 +225,3 @@ function listUntested({ untestedParts = [] }: AuditResult): Section {
   return { id: 'untested', title: 'Untested parts', blocks: { list } };
 }
 
-function apartSection({ findings }: AuditResult): Section {
-  const apart = findings.filter(({ standsApart }) => standsApart);
-  const list = apart.map(({ harm, advice = '' }) => coded(`${describeObservation(harm)}. ${advice}`));
-  return { id: 'apart', title: 'What no configuration survives (not part of the verdict)', blocks: { list } };
-}
-
-/** Where the DCS's leader and the virtual IP were in each drill; after the runbook only where that differs. */
-function placementSection({ drills, runbook }: Pick<AuditResult, 'drills' | 'runbook'>): Section {
-  const before = drills.flatMap(describeCase);
-  const after = (runbook?.repeated ?? [])
-    .flatMap(describeCase)
-    .filter((one) => !before.some(({ name, reason }) => name === one.name && reason === one.reason))
-    .map(({ name, reason }) => ({ name: `${name} after the runbook`, reason }));
-  return { id: 'placements', title: 'Placements that were tried', blocks: { list: byReason([...before, ...after]) } };
-}
-
-function describeCase({ name, placement }: DrillOutcome): { name: string; reason: string }[] {
-  return placement ? [{ name, reason: [describePlacement(placement), ...describeUntried(placement)].join(' ') }] : [];
-}

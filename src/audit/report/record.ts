@@ -53,11 +53,10 @@ function describeDrills(drills: readonly string[], all: readonly string[]): stri
 
 /** For the terminal's short form. */
 export function describeRecord(record: DrillRecord): string {
-  const { leftOut, last } = record;
+  const { last } = record;
   const changes = last && (last.changes.length === 0 ? 'No change' : formatCount(last.changes.length, 'change'));
   return [
     describeLeader(record),
-    leftOut.length > 0 && `Left out: ${leftOut.map(({ name }) => name).join(', ')}.`,
     last && `${changes} since the game day of ${formatDay(last.startedAt)}.`,
   ]
     .filter(Boolean)

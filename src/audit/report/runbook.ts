@@ -12,11 +12,10 @@ import {
   qualify,
   sentence,
   termsOf,
-  describeDrill,
+  describeMeasures,
   describeState,
   DRILL_TONES,
   formatDrillState,
-  linkToRuns,
   nameOfObjective,
   OBJECTIVE_STATES,
 } from './words.js';
@@ -167,9 +166,9 @@ function comparisonOf({ objectives, runbook }: AuditResult): Block {
     { text: ['now ', formatState({ ...now, reason: undefined }), '; after it ', formatState(after)] },
   ]);
   const drills = (runbook?.repeated ?? []).map((drill) => [
-    linkToRuns(drill),
+    linkToRun(drill.name, drill.run),
     { text: formatDrillState(drill.state), tone: DRILL_TONES[drill.state] ?? 'inconclusive' },
-    describeDrill(drill),
+    drill.measures.length > 0 ? describeMeasures(drill.measures) : (drill.reason ?? ''),
   ]);
   return [
     {

@@ -36,8 +36,7 @@ const LEVELS: Readonly<Record<Severity, Level>> = {
 const LONGEST_DESCRIPTION = 1024;
 
 export function renderSarif(result: AuditResult): string {
-  const findings = result.findings.filter(({ standsApart }) => !standsApart);
-  const problems = [...findings.map(ofFinding), ...result.warnings.map(ofRemark)];
+  const problems = [...result.findings.map(ofFinding), ...result.warnings.map(ofRemark)];
   const rules = distinctBy(problems, ({ rule }) => rule);
   const seen = new Map<string, number>();
   const results = problems.map(({ rule, level, text, at, severity, accepted }) => {

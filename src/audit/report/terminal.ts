@@ -5,16 +5,19 @@ import { joinGroups, toLines, type Screen } from '../../verdict/report/document/
 import type { AuditResult } from '../result.js';
 import { describeCaveats } from './caveats.js';
 import { compactLists, describeRest, heightOf, objectiveSummary } from './compact.js';
-import { detailSections } from './page.js';
+import { adviceSections, detailSections } from './page.js';
 import { questionBlocks } from './questions.js';
 import { describeRehearsal } from './runbook.js';
-import { describeAudit, describeWorst, objectiveCards, verdictLabel } from './words.js';
+import { describeAudit, describeWorst, listUnrun, objectiveCards, verdictLabel } from './words.js';
 import { describeRecord } from './record.js';
 import { differenceLines } from '../../verdict/report/differences.js';
+import { runIndex, type FoundRun } from '../../verdict/report/run-index/run-index.js';
+import { formatRunLines } from '../../verdict/report/several-runs.js';
 
 interface TerminalOptions extends Screen {
   /** The path of report.html. */
   report: string;
+  runs?: readonly FoundRun[];
   /** Prints all that the page has. */
   verbose?: boolean | undefined;
 }
@@ -22,14 +25,17 @@ interface TerminalOptions extends Screen {
 /** Two screens of 24 lines, less the command, the empty line after it, and the next prompt. */
 const MOST_LINES = 45;
 
-/** The result, with the verdict last, where it stays in sight. */
-export function renderTerminal(result: AuditResult, { report, verbose, ...size }: TerminalOptions): string {
+/** A line for each run, and then the result, with the verdict last, where it stays in sight. */
+export function renderTerminal(result: AuditResult, { report, runs = [], verbose, ...size }: TerminalOptions): string {
   const screen = { ...size, unbroken: pathsIn(result) };
   const render = (blocks: readonly Block[]): string[][] => blocks.map((block) => toLines(block, screen));
   const ending = verdictBlock(result, report);
+  const listed = runIndex(runs).rows.map((row) => ({ result: row.result, isPrinted: false }));
+  const ofRuns = listed.length > 0 ? `${formatRunLines(listed, size)}\n` : '';
   if (verbose)
-    return joinGroups(
+    return ofRuns + joinGroups(
       render([
+        ...adviceSections(result),
         ...detailSections(result),
         { cards: objectiveCards(result, describeWorst) },
         ...questionBlocks(result),
@@ -44,7 +50,7 @@ export function renderTerminal(result: AuditResult, { report, verbose, ...size }
     differenceLines({ differences: record?.differences?.filter(({ kind }) => kind !== ROUTES_KIND) }, screen),
     ...render([alarm, ending]),
   ];
-  return joinGroups([...compactLists(result, screen, MOST_LINES - heightOf(fixed, screen.width)), ...fixed]);
+  return ofRuns + joinGroups([...compactLists(result, screen, MOST_LINES - heightOf(fixed, screen.width)), ...fixed]);
 }
 
 /** A path may have spaces in it. */
@@ -56,11 +62,13 @@ function pathsIn({ findings, warnings, files }: AuditResult): string[] {
 
 function verdictBlock(result: AuditResult, report: string): Block {
   const { label, tone } = verdictLabel(result);
+  const leftOut = listUnrun(result);
   const runbook = result.runbook ? [`runbook ${join(dirname(report), 'runbook.md')}`] : [];
   return [
     strong(`${label} ${result.headline}`, tone),
     describeCaveats(result),
     result.state !== 'static' && result.record && describeRecord(result.record),
+    leftOut.length > 0 && `Left out: ${leftOut.map(({ name }) => name).join(', ')}.`,
     small(describeAudit(result)),
     { code: [`report  ${report}`, ...runbook] },
   ];

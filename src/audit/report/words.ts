@@ -26,16 +26,12 @@ import { lacksSource } from '../findings/verdict.js';
 
 /** The words that all forms of the page share. Backticks mark code. */
 
-/** The files alone never make a PASS, and none stands above a failed run. `tone`: the verdict whose colour it has. */
-export function verdictLabel(
-  result: Pick<AuditResult, 'state' | 'verdict' | 'drills' | 'closing' | 'subject' | 'files'>,
-): {
+/** The files alone never make a PASS. `tone`: the verdict whose colour it has. */
+export function verdictLabel(result: Pick<AuditResult, 'state' | 'verdict' | 'subject' | 'files'>): {
   label: string;
   tone: AuditResult['verdict'];
 } {
   const { state, verdict } = result;
-  if (verdict === 'pass' && allDrills(result).some((drill) => drill.state === 'harm'))
-    return { label: 'FINDINGS', tone: 'inconclusive' };
   if (state === 'static' && verdict === 'fail' && lacksSource(result)) return { label: 'NO FILES', tone: verdict };
   if (state !== 'static' || verdict !== 'pass') return { label: VERDICT_LABELS[verdict], tone: verdict };
   return { label: lacksSource(result) ? 'NO FILES' : 'FILES ONLY', tone: 'inconclusive' };
@@ -55,7 +51,7 @@ export const DRILL_TONES: Partial<Record<DrillOutcome['state'], Verdict>> = {
 
 /** The state of a drill as the pages show it. JSON keeps the released value `harm`. */
 export function formatDrillState(state: DrillOutcome['state']): string {
-  return state === 'harm' ? 'finding' : state;
+  return state === 'harm' ? 'failed' : state;
 }
 
 const STATUS: Readonly<Record<FixStatus, string>> = {
@@ -104,7 +100,7 @@ const COUNTED: Readonly<Partial<Record<Measure['kind'], string>>> = {
 };
 
 /** "160 ms (20.6 s at worst)". The worst case is what is compared with the RTO. */
-export function formatWithWorst({ short, worstMs, endlessWait }: Measure): string {
+function formatWithWorst({ short, worstMs, endlessWait }: Measure): string {
   if (endlessWait !== undefined) return `${short} (at worst without end)`;
   const worst = worstMs === undefined ? short : formatDuration(worstMs);
   return worst === short ? short : `${short} (${worst} at worst)`;
@@ -112,13 +108,13 @@ export function formatWithWorst({ short, worstMs, endlessWait }: Measure): strin
 
 export function describeFigure(worst: Observation): string {
   const what = worst.unit !== 'times' && COUNTED[worst.kind];
-  const length = `${formatWithWorst(worst)}${worst.unit === 'ms' && (worst.lastsUntilHeal || worst.isHealed) ? ',' : ''}`;
+  const length = `${worst.unit === 'times' ? worst.text : formatWithWorst(worst)}${worst.unit === 'ms' && (worst.lastsUntilHeal || worst.isHealed) ? ',' : ''}`;
   return qualify([length, what, `in ${worst.drill}`].filter(Boolean).join(' '), worst);
 }
 
-/** "lost: 79 writes" */
-export function describeBriefly({ kind, short }: Measure): string {
-  return `${KIND[kind]} ${short}`;
+/** "79 writes lost" */
+export function describeBriefly({ kind, short, text, unit }: Measure): string {
+  return unit === 'times' ? text : [short, COUNTED[kind]].filter(Boolean).join(' ');
 }
 
 export function describeCause({ at, text }: Remark): string {
@@ -172,7 +168,6 @@ export function rowsOf(finding: Finding): Row[] {
   const logLine = [harm, ...others].find((one) => one.logLine !== undefined)?.logLine;
   return present([
     ['The run', quoteRun(finding)],
-    ['Assumed', harm.assumption],
     ['Log', logLine && `\`${logLine.replaceAll('`', "'")}\``],
     ['See', at !== undefined && at !== cause?.at && `\`${at}\``],
     [
@@ -194,33 +189,6 @@ export function codedRows(rows: readonly Row[]): [string, Span][] {
 export function linkToRun(text: string, run: string | null): Span {
   return run === null ? { text } : { text, href: `${run}/report.html`, markdownHref: `${run}/report.md` };
 }
-
-/** The name of a drill as a link to its run. Where it ran more than once, each run has a link with its verdict. */
-export function linkToRuns({ name, run, runs = [] }: DrillOutcome): Span {
-  if (runs.length < 2) return linkToRun(name, run);
-  const links = runs.flatMap((one, index) => [
-    ' · ',
-    linkToRun(`${index + 1}: ${VERDICT_LABELS[one.verdict]}`, one.run),
-  ]);
-  return { text: [name, links] };
-}
-
-const KIND: Readonly<Record<Measure['kind'], string>> = {
-  'split-brain': 'stale:',
-  loss: 'lost:',
-  misroutes: 'misrouted:',
-  outage: 'down',
-  hang: 'hung',
-  'no-cluster': 'the twin',
-  unanswered: 'never answered:',
-  'no-route': 'route',
-  'no-lead': 'promotion',
-  stuck: 'a node',
-  'failed-check': 'a check',
-  'read-outage': 'reads down',
-  failover: 'leader',
-  'stale-reads': 'stale reads',
-};
 
 export function nameOfObjective({ name, limit }: ObjectiveOutcome): string {
   if (name === 'integrity') return 'A healthy cluster';
@@ -306,23 +274,25 @@ export function describeState(objective: NonNullable<ObjectiveOutcome['after']>)
   return [except !== undefined && `but for ${commits}`, note].filter(Boolean).join(': ');
 }
 
-/** The drills that ran, and have answered nothing. */
-export function openDrills(result: AuditResult): DrillOutcome[] {
-  return allDrills(result).filter(({ state }) => state === 'inconclusive' || state === 'error');
+/** The failures without a run: those that were not planned, were refused, or are still to come. */
+export function listUnrun(result: AuditResult): AuditResult['leftOut'] {
+  if (result.state === 'static') return [];
+  const unrun = allDrills(result).filter(({ run }) => run === null);
+  return [...result.leftOut, ...unrun.map(({ name, reason = 'Not run yet.' }) => ({ name, reason }))];
 }
 
-/** What a drill has measured: its harms and an outage's worst case, or else its handovers and its outage. What it forces is called so. */
-export function describeDrill({ state, reason, measures }: DrillOutcome): string {
-  if (state !== 'harm' && state !== 'passed') return reason ?? '';
-  const isShown = ({ kind, isHarm, isForced, worstMs, doubt, erased }: Measure): boolean =>
-    erased !== undefined ||
-    (state === 'harm'
-      ? isHarm || (worstMs !== undefined && !isForced && doubt === undefined)
-      : !isForced && (kind === 'no-lead' || kind === 'outage'));
-  const [shown = [], forced = []] = [measures.filter(isShown), measures.filter(({ isForced }) => isForced)].map(
-    (some) => some.map((one) => qualify(one.text, one)),
+/** One line for each reason, with the names that share it. */
+export function byReason(all: AuditResult['leftOut']): Span[] {
+  return [...Map.groupBy(all, ({ reason }) => reason)].map(([reason, same]) =>
+    coded(`${same.map(({ name }) => name).join(', ')}: ${reason}`),
   );
-  return [...shown, ...(forced.length > 0 ? [`forced: ${forced.join(', ')}`] : [])].join('; ');
+}
+
+/** The outage of a drill, and its other harms: "25.8 s; 3 writes lost". */
+export function describeMeasures(measures: readonly Measure[]): string {
+  const others = measures.filter(({ kind, isHarm, value }) => kind !== 'outage' && (isHarm || value > 0));
+  const outage = measures.find(({ kind, doubt }) => kind === 'outage' && doubt === undefined);
+  return [outage ? formatWithWorst(outage) : 'unknown', ...new Set(others.map(describeBriefly))].join('; ');
 }
 
 /** "2026-03-01 09:30 UTC" */
@@ -335,8 +305,9 @@ export function commandOf({ record }: AuditResult): AuditCommand {
 }
 
 export function describeAudit(result: AuditResult): string {
-  const { subject, versions, seed, state, durationMs, record, startedAt } = result;
+  const { subject, clusterName, versions, seed, state, durationMs, record, startedAt } = result;
   const ofRuns = state === 'static' ? [] : [`seed ${seed}`, `took ${duration(durationMs)}`];
-  const what = record ? [`${record.cluster} (${record.place})`, formatDay(startedAt)] : [subject];
+  const copy = state === 'static' ? subject : `a copy of ${clusterName ?? 'your cluster'} (${subject})`;
+  const what = record ? [`the real cluster ${record.cluster} (${record.place})`, formatDay(startedAt)] : [copy];
   return [...what, versions && formatVersions(versions), ...ofRuns, ...formatStamp(result)].filter(Boolean).join(' · ');
 }

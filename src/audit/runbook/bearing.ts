@@ -1,6 +1,5 @@
 import type { Edit } from '../../cluster/source/edit.js';
 import type { Situation, Warning } from '../../rules/rule.js';
-import { drillNamed } from '../drills/registry.js';
 
 const OF_DCS: readonly Situation[] = ['dcs-gone', 'dcs-member-gone', 'dcs-stalls', 'network-blip'];
 const OF_LEADER: readonly Situation[] = ['leader-gone', 'patroni-dies', 'postgres-dies', 'handover'];
@@ -35,8 +34,7 @@ function nameOf(edit: Edit): string {
 }
 
 /** Whether a fix can change what a drill shows. A setting without a row bears on all drills. */
-export function bearsOn({ fix }: Warning, drill: string): boolean {
-  const { situations } = drillNamed(drill);
+export function bearsOn({ fix }: Warning, { situations }: { situations: readonly Situation[] }): boolean {
   return (fix?.edits ?? []).some(
     (edit) =>
       BEARINGS.find(([setting]) => setting.test(nameOf(edit)))?.[1].some((one) => situations.includes(one)) ?? true,

@@ -1,20 +1,19 @@
 import { createHash } from 'node:crypto';
 import type { Warning } from '../../rules/rule.js';
-import { scenarioSchema } from '../../scenario/file/schema.js';
 import type { Operation } from '../../scenario/steps/operations.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
-import { prepareDrill, type Runnable, type Standard, type Additions } from '../twin/drill-job.js';
-import type { Drill } from '../drills/define-drill.js';
-import { twinDrills } from '../drills/registry.js';
+import { prepareDrill, type Runnable, type Additions } from '../twin/drill-job.js';
 import { combineFixes, type CombinedFixes, type Restrictions } from '../patch/combine-fixes.js';
 import { editInput } from '../../deployment/input/edit-input.js';
-import type { Plan, Trial } from '../plan/plan.js';
+import { defineRun, listDrills, type Drill, type Plan, type Trial } from '../plan/plan.js';
 import { standardOf } from '../../rules/weigh/configuration.js';
 import { selectSafePart, type SafePart } from '../patch/safe-alone.js';
 import { listUnverified } from './unverified.js';
 import { operationsFor } from './order.js';
 import { editFiles } from '../patch/file-edits.js';
 import { chooseVariant } from './users-site.js';
+import type { Input } from '../../deployment/input/input.js';
+import type { Standard } from '../../rules/weigh/standard.js';
 
 /** All fixes together, as a change to a running cluster. */
 export interface Change extends CombinedFixes {
@@ -24,6 +23,8 @@ export interface Change extends CombinedFixes {
   safePart: SafePart;
   /** What the drills on the changed twin are judged by. */
   standard: Standard;
+  /** The user's configuration with the fixes. */
+  changedInput: Input;
   /** What an audit of the changed configuration says. */
   warningsAfter: Warning[];
 }
@@ -46,8 +47,9 @@ export async function planChange(
     .update(JSON.stringify([combined.stack, operations]))
     .digest('hex')
     .slice(0, 6);
+  const changedInput = { ...(await editInput(input, combined.edits)), stack: combined.stack };
   const standard = {
-    ...(await standardOf(await editInput(input, combined.edits), objectives)),
+    ...(await standardOf(changedInput, objectives)),
     untested,
     warnings: combined.warnings,
   };
@@ -59,6 +61,7 @@ export async function planChange(
     operations,
     safePart,
     standard,
+    changedInput,
     warningsAfter,
   };
 }
@@ -78,34 +81,25 @@ function withShortfalls(made: CombinedFixes['made'], after: readonly Warning[]):
 /** The name of the run of a drill, or of the `rehearsal`, with a change. */
 export function keyWith({ id }: Change, name: string): string {
   // A stored rehearsal without this ending has not run the shell text, so a resumed audit does not take it.
-  return `${name}--change-${id}${name === NO_FAULT.name ? '-sh' : ''}`;
+  return `${name}--change-${id}${name === REHEARSAL.name ? '-sh' : ''}`;
 }
 
-/** The same steps as before the change, judged by what the changed configuration promises. */
+/** The same failure as before the change, on the changed configuration. */
 export function changedTrial(change: Change, drill: Drill): Trial {
-  const { stack, standard } = change;
-  const now = twinDrills(standard).find(({ name }) => name === drill.name);
-  return {
-    key: keyWith(change, drill.name),
-    drill: {
-      ...drill,
-      isSurvived: now?.isSurvived ?? true,
-      ...(now?.forecast && { forecast: now.forecast }),
-    },
-    standard,
-    stack,
-  };
+  const { changedInput: input, standard } = change;
+  const now = listDrills(input.stack, standard).find(({ name }) => name === drill.name);
+  return { key: keyWith(change, drill.name), drill: now ?? drill, standard, input };
 }
 
 /** A drill on a twin that starts without the fixes, and gets them by the runbook. @throws as prepareDrill */
 export async function prepareChanged(
   plan: Plan,
   { operations, edits }: Change,
-  { drill, stack, standard }: Trial,
+  trial: Trial,
   additions: Additions,
 ): Promise<Runnable> {
-  const before = (await prepareDrill(drill, plan.input.stack, plan.standard, additions)).scenario.stack;
-  const { scenario } = await prepareDrill(drill, stack, standard, additions);
+  const before = (await prepareDrill({ ...plan, drill: trial.drill }, additions)).scenario.stack;
+  const { scenario } = await prepareDrill(trial, additions);
   // The fault has to hit the node at which it did harm.
   const after = { ...scenario.stack, firstLeader: before.firstLeader };
   const variant = chooseVariant(plan.input, editFiles(plan.input, edits).files);
@@ -115,25 +109,21 @@ export async function prepareChanged(
   };
 }
 
-const NO_FAULT: Drill = {
-  name: 'rehearsal',
-  title: 'The runbook is carried out under load',
-  steps: [],
-  ...{ hits: '', failure: 'the runbook', harshness: 0, situations: [], neededBy: [], demands: [] },
-  isSurvived: false,
-};
-
-/** The runbook as a scenario. It may cost an outage, but no write and no failover. @throws as prepareDrill */
-export async function prepareRehearsal(plan: Plan, change: Change, additions: Additions): Promise<Runnable> {
-  const { scenario } = await prepareChanged(plan, change, changedTrial(change, NO_FAULT), additions);
-  delete scenario.isDrill;
-  const stack = scenario.change?.before ?? scenario.stack;
-  const { name, steps, expect, recoveryTimeout } = scenarioSchema.parse({
+/** It may cost an outage, but no write and no failover. */
+const REHEARSAL = defineRun(
+  {
     name: 'rehearsal',
-    title: scenario.title,
-    steps: [{ change: 'now' }],
+    title: 'The runbook is carried out under load',
     recoveryTimeout: '30s',
     expect: { leader: 'stays', writeOutage: 'any', misroutes: '>= 0', readsOnPrimary: '>= 0' },
-  });
-  return { scenario: { ...scenario, name, stack, steps, expect, recoveryTimeout }, ...(await resolveStack(stack)) };
+  },
+  [],
+);
+
+/** The runbook as a scenario. The user's limits are about failures, so it has none. @throws as prepareDrill */
+export async function prepareRehearsal(plan: Plan, change: Change, additions: Additions): Promise<Runnable> {
+  const { scenario } = await prepareChanged(plan, change, changedTrial(change, REHEARSAL), additions);
+  const { userOptions: _limits, filesSay: _warnings, ...plain } = scenario;
+  const stack = scenario.change?.before ?? scenario.stack;
+  return { scenario: { ...plain, stack, steps: [{ change: 'now' }] }, ...(await resolveStack(stack)) };
 }

@@ -31,6 +31,8 @@ export function proofOf({ warning, harms: [harm], rivals }: Diagnosis, compariso
   const added = regressionsOf(before, seen);
   const isWorse = added.some((one) => byGravity(one, harm) < 0);
   const status = isWorse ? 'no-help' : statusOf(harm, after, before.findSpreadMs(harm.drill));
+  if (after.isMachineBusy && !after.lastsUntilHeal && (status === 'no-help' || status === 'within-spread'))
+    return notTried('the machine was busy, which may have hidden its gain');
   const unfixed = rivals.find((other) => !change.made.some(({ about }) => about === other.about));
   if (status === 'no-help' && !isWorse && unfixed)
     return notTried(`another cause of this finding remains (the rule ${unfixed.about})`);

@@ -1,4 +1,3 @@
-import { drillNamed } from '../drills/registry.js';
 import { byGravity, type Diagnosis } from '../findings/diagnose.js';
 import type { Observation } from '../result.js';
 import { bearsOn } from './bearing.js';
@@ -20,16 +19,14 @@ export function regressionsOf(before: Before, after: readonly Observation[]): Ob
 }
 
 /**
- * Whether the unchanged twin was as badly off: in the same drill, just below the limit, or in the basic drill of the
- * same failure. A dead leader costs ttl, whatever else a drill does to it.
+ * Whether the unchanged twin was as badly off: in the same drill, just below the limit, or in
+ * leader-kill. A dead leader costs ttl, whatever else a drill does to it.
  */
 function happenedBefore(harm: Observation, { observations, findSpreadMs }: Before): boolean {
   if (harm.lastsUntilHeal || (harm.unit !== 'ms' && harm.kind !== 'loss')) return false;
-  const [failure] = drillNamed(harm.drill).situations;
   const toleranceMs = harm.unit === 'ms' ? findSpreadMs(harm.drill) : 0;
   return observations.some((old) => {
-    const { isBasic, situations } = drillNamed(old.drill);
-    const isComparable = old.drill === harm.drill ? harm.unit === 'ms' : isBasic && situations[0] === failure;
+    const isComparable = old.drill === harm.drill ? harm.unit === 'ms' : old.drill === 'leader-kill' && harm.situations.includes('leader-gone');
     return isComparable && old.kind === harm.kind && !old.lastsUntilHeal && harm.value <= old.value + toleranceMs;
   });
 }
@@ -51,7 +48,7 @@ export function suspectsOf(
   const curedBy = (rule: string): Observation | undefined =>
     diagnoses.find(({ warning }) => warning.about === rule)?.harms[0];
   const suspicions = regressions.flatMap((breaks) => {
-    const bearing = made.filter((fix) => bearsOn(fix, breaks.drill));
+    const bearing = made.filter((fix) => bearsOn(fix, breaks));
     const rules = (bearing.length > 0 ? bearing : made).map(({ about }) => about);
     const unasked = rules.filter((rule) => !curedBy(rule));
     const [leastUrgent] = rules

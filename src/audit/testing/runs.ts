@@ -10,7 +10,7 @@ import { isFault, singleSteps } from '../../scenario/file/steps.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { history, type HistoryBuilder } from '../../verdict/judge/testing/history.js';
-import { expectationsOn, prepareDrill } from '../twin/drill-job.js';
+import { prepareDrill } from '../twin/drill-job.js';
 import type { Ending, Endings } from '../findings/outcomes.js';
 import { drillTrials, type Plan, type Trial } from '../plan/plan.js';
 import type { Check, CheckVerdict } from '../../verdict/checks/result.js';
@@ -75,8 +75,8 @@ const PACE_MS = 100;
 const PROBE_MS = 800;
 
 function historyOf(scenario: Scenario, shown: Shown = {}): HistoryEvent[] {
-  const { leader, rejoin } = scenario.expect;
-  const { moves = leader === 'fails-over' || rejoin !== undefined || scenario.steps.some((step) => 'lead' in step) } =
+  const { leader } = scenario.expect;
+  const { moves = leader === 'changes' || scenario.steps.some((step) => 'lead' in step) } =
     shown;
   const { lost = 0, stale = 0, routedStale = 0, misrouted = 0, stall, staysOut, isDownForGood } = shown;
   const isPromoted = moves || shown.isDemoted === true || stale + routedStale > 0;
@@ -236,11 +236,12 @@ export function runOf(scenario: Scenario, shown: Shown = {}, events = historyOf(
 /** Most drills of a test are harmless, and judging them again would take most of its time. */
 const harmless = new Map<string, RunResult>();
 
-async function resultOf({ drill, stack, standard }: Trial, shown: Shown): Promise<RunResult> {
+async function resultOf(trial: Trial, shown: Shown): Promise<RunResult> {
   const isPlain = Object.keys(shown).length === 0;
-  const key = JSON.stringify([drill.steps, expectationsOn(drill, stack, standard, {})]);
+  const { scenario } = await prepareDrill(trial, {});
+  const key = JSON.stringify(scenario);
   const known = isPlain ? harmless.get(key) : undefined;
-  const result = known ?? runOf((await prepareDrill(drill, stack, standard, {})).scenario, shown);
+  const result = known ?? runOf(scenario, shown);
   if (isPlain) harmless.set(key, result);
   return result;
 }

@@ -7,7 +7,7 @@ import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { Audit } from '../audit.js';
 import { readInput, type InputOptions, type Stack } from '../../deployment/input/input.js';
 import { planAudit, type Plan } from '../plan/plan.js';
-import { renderJUnit } from '../report/junit.js';
+import { renderAuditJUnit } from '../report/junit.js';
 import { auditPage } from '../report/page.js';
 import { renderTerminal } from '../report/terminal.js';
 import type { AuditResult } from '../result.js';
@@ -42,7 +42,7 @@ export async function writeStatically(
   const request = { ...files, ...plan.standard.objectives, seed: 1, startedAt: '2026-01-01T00:00:00Z' };
   let patch: string | null = null;
   let runbookPatch: string | null = null;
-  const write: AuditStore['write'] = (_result, alone, whole = null) => {
+  const write: AuditStore['write'] = (_result, _runs, alone, whole) => {
     [patch, runbookPatch] = [alone, whole];
     return Promise.resolve();
   };
@@ -60,7 +60,7 @@ export function formsOf(result: AuditResult): string[] {
   return [
     toHtml(page),
     toMarkdown(page),
-    renderJUnit(result),
+    renderAuditJUnit(result, []),
     terminalOf(result),
     terminalOf(result, { verbose: true }),
   ];

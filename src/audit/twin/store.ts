@@ -10,31 +10,30 @@ import { writeWhole } from '../../core/output.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
-import type { Scenario } from '../../scenario/file/schema.js';
+import { FORMER_NAMES, upgradeName } from '../../scenario/file/former-names.js';
+import type { FoundRun } from '../../verdict/report/run-index/run-index.js';
 import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../../run/output/directory.js';
 import type { Stack } from '../../deployment/input/input.js';
-import { renderJUnit } from '../report/junit.js';
+import { renderAuditJUnit } from '../report/junit.js';
 import { auditPage } from '../report/page.js';
 import { renderRunbook, renderScript } from '../report/runbook.js';
 import type { AuditRequest, AuditCommand } from '../input/request.js';
-import type { AuditResult, Measure } from '../result.js';
+import type { AuditResult } from '../result.js';
 import { readHistory } from '../../history/read.js';
 import { writeScenario } from '../../run/output/write-scenario.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { upgradeStack } from '../../scenario/file/upgrade.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
-import { upgradeExcused } from '../../verdict/report/upgrade-drill.js';
 import { DRIFT_FILE, DRIFT_SCRIPT } from '../../run/rehearsal/script/drift-step.js';
 import { RUNBOOK_PATCH, RUNBOOK_SCRIPT } from '../../run/rehearsal/script/site.js';
 import { maskScenario } from '../../scenario/file/mask.js';
+import type { Objectives } from '../../rules/rule.js';
 
 /** A run in the directory of an audit. */
 export interface KeptRun {
   /** Its path, relative to that directory. */
   run: string;
   result: RunResult;
-  /** Of a run of an earlier release whose history is gone: the harms that its audit had noted. */
-  harms?: Measure[];
 }
 
 /** The directory of an audit: its page, its patch and its runs. */
@@ -106,15 +105,16 @@ export class AuditStore {
     return makeRunDirectory(join(this.path, this.runOf(key, this.countRuns(key) + 1)));
   }
 
-  /** All runs of a key, in order of time. `limits`: as for readRun. */
-  async keptRuns(key: string, { expect, isDrill }: Limits): Promise<KeptRun[]> {
+  /** All runs of a key, in order of time. An earlier release stored them under the failure's former name. */
+  async keptRuns(key: string): Promise<KeptRun[]> {
+    const former = [...FORMER_NAMES].flatMap(([was, now]) => (now === key ? was : []));
     const kept: KeptRun[] = [];
-    const count = this.countRuns(key);
-    for (let number = 1; number <= count; number += 1) {
-      const run = this.runOf(key, number);
-      const result = await readRun(join(this.path, run), { expect, isDrill });
-      if (result) kept.push({ run, result, ...(isDrill && !result.drill && { harms: this.notedHarms(run) }) });
-    }
+    for (const name of [...former, key])
+      for (let number = 1; number <= this.countRuns(name); number += 1) {
+        const run = this.runOf(name, number);
+        const result = await readRun(join(this.path, run), () => storedLimits(this.path));
+        if (result) kept.push({ run, result });
+      }
     return kept;
   }
 
@@ -124,19 +124,13 @@ export class AuditStore {
     return count;
   }
 
-  private notedHarms(run: string): Measure[] {
-    return (storedResult(this.path, this.command)?.drills ?? []).flatMap((drill) =>
-      drill.measures.filter((one) => (one.run ?? drill.run) === run && one.isHarm && one.doubt === undefined),
-    );
-  }
-
-  async write(result: AuditResult, patch: string | null, runbookPatch: string | null = null): Promise<void> {
-    const page = auditPage(result);
+  async write(result: AuditResult, runs: readonly FoundRun[], patch: string | null, runbookPatch: string | null): Promise<void> {
+    const page = auditPage(result, runs);
     const files = {
       [`${this.command}.json`]: `${JSON.stringify(result, null, 2)}\n`,
       'report.html': toHtml(page),
       'report.md': toMarkdown(page),
-      'junit.xml': renderJUnit(result),
+      'junit.xml': renderAuditJUnit(result, runs),
       'runbook.md': renderRunbook(result),
       [RUNBOOK_SCRIPT]: renderScript(result),
       [DRIFT_FILE]: result.runbook?.steps.some(({ commands }) => commands.length > 0) ? DRIFT_SCRIPT : null,
@@ -159,10 +153,16 @@ export function storedStack(directory: string): Stack | undefined {
 /** One that was killed may have none yet. */
 export function storedResult(directory: string, command: AuditCommand): AuditResult | undefined {
   try {
-    return JSON.parse(readFileSync(join(directory, `${command}.json`), 'utf8')) as AuditResult;
+    return JSON.parse(readFileSync(join(directory, `${command}.json`), 'utf8'), upgradeNames) as AuditResult;
   } catch {
     return undefined;
   }
+}
+
+/** Gives the drills of a stored result the names of their scenarios. */
+function upgradeNames(key: string, value: unknown): unknown {
+  const isName = key === 'name' || key === 'drill' || /^\d+$/.test(key);
+  return isName && typeof value === 'string' ? upgradeName(value) : value;
 }
 
 /** Without the timers of etcd, which a game day knows only if it could read the files, and earlier ones never did. */
@@ -182,7 +182,10 @@ function comparable(text: string): object {
   return { ...stack, changes: [], settings: { haproxyWorkaround: false, ...settings }, ...(!isUsual && { programs }) };
 }
 
-type Limits = Pick<Scenario, 'expect' | 'isDrill'>;
+function storedLimits(directory: string): Objectives {
+  const { request } = JSON.parse(readFileSync(join(directory, 'request.json'), 'utf8')) as { request: AuditRequest };
+  return { rtoMs: request.rtoMs, rpoMs: request.rpoMs };
+}
 
 function formatHeader(): string {
   return `# Stored by patroni-chaos ${packageVersion()}\n`;
@@ -190,21 +193,22 @@ function formatHeader(): string {
 
 /**
  * The result of a stored run; undefined if it left nothing to judge. Two kinds are judged from their history first, and
- * get new reports: one that was killed, and one of a release that held its drills to less than `expect`.
+ * get new reports: one that was killed, and one of a release whose drills were not held to the user's limits.
  */
-async function readRun(directory: string, limits: Limits): Promise<RunResult | undefined> {
+async function readRun(directory: string, readLimits: () => Objectives): Promise<RunResult | undefined> {
   const file = (name: string): string => join(directory, name);
   const parsed = existsSync(file('run.json')) ? parseResult(readFileSync(file('run.json'), 'utf8')) : undefined;
-  const read = parsed && 'result' in parsed ? parsed.result : undefined;
-  const stored = read && upgradeExcused(read);
-  if (read && (read.drill?.excused || !limits.isDrill)) return stored;
+  const stored = parsed && 'result' in parsed ? parsed.result : undefined;
+  const lacksLimits = stored?.tags.includes('audit') && stored.harnessVersion === undefined;
+  if (stored && !lacksLimits) return stored;
   if (!existsSync(file('history.ndjson')) || !existsSync(file('scenario.yaml'))) return stored;
   // Loaded here, since `audit --static` has no run to judge.
   const { judge } = await import('../../verdict/judge/judge.js');
   const { writeReports } = await import('../../run/output/reports.js');
   try {
     const events = await readHistory(file('history.ndjson'));
-    const scenario = { ...(await loadScenarioFile(file('scenario.yaml'), { hasRun: true })).scenario, ...limits };
+    const { scenario } = await loadScenarioFile(file('scenario.yaml'), { hasRun: true });
+    if (lacksLimits) scenario.userOptions = readLimits();
     const result = {
       ...judge(scenario, events, packageVersion()),
       ...(stored && { seed: stored.seed, startedAt: stored.startedAt }),

@@ -1,7 +1,6 @@
 import { Option, type Command } from 'commander';
 import { SEVERITIES } from '../../deployment/fix.js';
 import { TARGET } from '../../commands/request/parts.js';
-import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
 import { formatExitCodes, shortenHelp } from '../help-text.js';
 import { addDataOptions } from '../options/data-options.js';
 import {
@@ -47,19 +46,12 @@ const AUDIT_EXAMPLES = {
 const DRILL_EXAMPLES = {
   'Print the plan, and change nothing': 'drill --ssh db1,db2,db3 --rto 45s --rpo 0',
   'Print the commands that one drill would run on your pods':
-    'drill --kube staging/orders --drills host-dies --dry-run',
+    'drill --kube staging/orders --drills leader-kill --dry-run',
   'Break the cluster named staging': 'drill --ssh db1,db2,db3 --rto 45s --allow-faults staging',
 };
 
 const AUDIT_COMMON = 'static rto rpo drills accept ssh kube compose via junit out verbose json';
 const DRILL_COMMON = 'ssh kube compose allow-faults dry-run rto rpo drills via url out json';
-
-/** The names that `--drills` takes, each with the name that `run` has for its failure. */
-function formatDrills(): string {
-  const nameColumns = Math.max(...[...SCENARIO_BY_DRILL.keys()].map((name) => name.length));
-  const lines = [...SCENARIO_BY_DRILL].map(([drill, same]) => `  ${drill.padEnd(nameColumns)}  ${same ?? '(none)'}`);
-  return ['', 'Drills, and the scenario of `run` with the same failure:', ...lines, ''].join('\n');
-}
 
 function addSharedOptions(command: Command): Command {
   return command
@@ -67,7 +59,7 @@ function addSharedOptions(command: Command): Command {
     .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', parseObjective)
     .option(
       '--drills <patterns>',
-      'only these drills: host-dies,dcs-*; !switchover leaves one out; --help-all lists them',
+      'only these failures: leader-kill,etcd-*; !switchover leaves one out; `list --tag acceptance` has all',
       joinLists,
     )
     .option('--accept <name=reason>', 'accept an untested part, or a warning without its fix; repeatable', collect)
@@ -106,7 +98,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .addOption(PATRONI_SOURCE_OPTION)
     .configureOutput({ outputError: (text, write) => cli.configureOutput().outputError?.(pointToDrill(text), write) });
   addWorkerOptions(addDataOptions(addSourceOptions(audit)));
-  shortenHelp(addHostSources(addComposeOption(audit, SOURCES)), AUDIT_EXAMPLES, AUDIT_COMMON, formatDrills());
+  shortenHelp(addHostSources(addComposeOption(audit, SOURCES)), AUDIT_EXAMPLES, AUDIT_COMMON);
   addResumeOption(audit, 'continue an interrupted audit', ['arguments', ...OUTPUT]).action(
     act(async (_operands: string[], options: AuditCommandOptions) => {
       const { url, paths } = operandsOf(audit);
@@ -123,7 +115,7 @@ export function addDrillCommand(cli: Command, act: Act): void {
     .addOption(SERVICE_URL_OPTION)
     .option('--clients <file>', 'a YAML file of services, for headers, bodies or a check of their writes')
     .option('--allow-commands', 'run the commands and queries of that file');
-  shortenHelp(addDrillOptions(addProjectOptions(drill, [])), DRILL_EXAMPLES, DRILL_COMMON, formatDrills());
+  shortenHelp(addDrillOptions(addProjectOptions(drill, [])), DRILL_EXAMPLES, DRILL_COMMON);
   addResumeOption(drill, 'run the remaining drills of an interrupted game day', [
     ...OUTPUT,
     ...Object.keys(TARGET),

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { Severity } from '../../deployment/fix.js';
 import { unacceptedIn } from '../../audit/input/acceptance.js';
 import type { Audit, AuditListener } from '../../audit/audit.js';
-import { renderJUnit } from '../../audit/report/junit.js';
+import { renderAuditJUnit } from '../../audit/report/junit.js';
 import { renderTerminal } from '../../audit/report/terminal.js';
 import { renderSarif } from '../../audit/report/sarif.js';
 import type { SpreadOptions } from '../../commands/request/parts.js';
@@ -43,9 +43,9 @@ export async function endAudit(
   { report, resume, junit, sarif, failOn, json, verbose }: OutputOptions & { report: string; resume: string },
 ): Promise<CommandResult> {
   const result = await audit.write(errorOf(failure));
-  if (junit !== undefined) await writeWhole(junit, renderJUnit(result));
+  if (junit !== undefined) await writeWhole(junit, renderAuditJUnit(result, audit.runs));
   if (sarif !== undefined) await write(sarif, renderSarif(result));
-  const summary = (screen: SummaryScreen): string => renderTerminal(result, { ...screen, report, verbose });
+  const summary = (screen: SummaryScreen): string => renderTerminal(result, { ...screen, report, verbose, runs: audit.runs });
   const unaccepted = failOn === undefined || failure || result.verdict === 'error' ? [] : unacceptedIn(result, failOn);
   const exitCode = unaccepted.length > 0 ? ExitCode.violated : exitCodeOfVerdict(result);
   const why = ({ width }: { width: number }): string => {
@@ -71,14 +71,13 @@ export function listenerOf(spread: SpreadOptions, report: string, verbose = fals
       ),
     onFindings: () => log(`The findings are in ${report} already.`),
     onStage: (stage, { count, rehearsals, usualMs, later = [] }) => {
-      progress = new Progress(count, stage === 'alone' ? {} : spread);
+      progress = new Progress(count, spread);
       progress.laterRounds = later.reduce((sum, runs) => sum + Math.ceil(runs / (spread.workers ?? 1)), 0);
       progress.expectEach(usualMs);
       const laterRuns = later.reduce((sum, runs) => sum + runs, 0);
       const whole = laterRuns > 0 ? ` in all, with ${formatCount(laterRuns, 'more run')} to prove the fixes` : '';
       const what = {
         drills: `Running ${formatCount(count - rehearsals, 'drill')}${rehearsals > 0 ? ' and the rehearsal of the runbook' : ''}`,
-        alone: `Repeating ${formatCount(count, 'run')} with an uncertain result, alone`,
         rehearsal: 'Rehearsing the runbook on a twin under load',
         fixes: `Running ${formatCount(count, 'drill')} again, after the runbook`,
         lead: 'Switching back to the first leader',

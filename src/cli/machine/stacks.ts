@@ -186,6 +186,8 @@ async function chooseStack({
     stack: _name,
     consultRules: _consultRules,
     recordConfiguration: _record,
+    fitFailure: _fit,
+    listLeftOut: _leftOut,
     userStack,
     userOptions,
     ...others

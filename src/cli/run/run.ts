@@ -23,6 +23,8 @@ import { summaryOptions } from './summary-options.js';
 import { resolveChoices } from '../../commands/request/choices.js';
 import { findReport } from '../../run/output/directory.js';
 import type { NodeNames } from '../../core/node-names.js';
+import type { Choices } from '../../scenario/file/to-run.js';
+import { ACCEPTANCE } from '../../scenario/file/acceptance-schema.js';
 
 export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selection, 'names'>> {
   out: string;
@@ -50,7 +52,8 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   if (options.dryRun && target)
     return (await import('./dry-run.js')).dryRunCommand(selected, target, stack, options.json);
   const done: Done[] = [];
-  const failure = await runSelected({ selected, names }, request, options, done).catch((error: unknown) => {
+  const selection = { selected, names };
+  const failure = await runSelected(selection, request, options, done).catch((error: unknown) => {
     if (done.length === 0) throw error;
     return asChaosError(error);
   });
@@ -65,7 +68,7 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   // Loaded here, so that the stack begins to come up sooner.
   const { formatRuns } = await import('./print-runs.js');
   const summary = () =>
-    formatRuns(done, { ...screen, out, verbose, unrun: Math.max(0, selected.length - done.length) });
+    formatRuns(done, { ...screen, out, verbose, unrun: Math.max(0, selection.selected.length - done.length) });
   // A list where several were asked for, however many of them ran.
   const document = selected.length === 1 ? results[0] : results;
   const ending = endWith({ exitCode: exitCodeOf(done), failure: failure ?? null, document, summary }, options.json);
@@ -74,7 +77,15 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   return { ...ending, stdout: '' };
 }
 
-/** Adds the outcomes to `done` one by one. */
+/** Takes the failures that do not apply to the user's cluster out of the acceptance test, and says why. */
+async function leaveOut(selection: Parameters<typeof prepareJobs>[0], { userStack, listLeftOut }: Choices): Promise<void> {
+  const reasons = (userStack && (await listLeftOut?.(userStack))) ?? new Map<string, string>();
+  const leftOut = selection.selected.filter((name) => reasons.has(name) && !selection.names.includes(name));
+  for (const name of leftOut) log(`${name} is left out. ${reasons.get(name)}`);
+  selection.selected = selection.selected.filter((name) => !leftOut.includes(name));
+}
+
+/** Adds the outcomes to `done` one by one, and narrows `selection` to what applies. */
 async function runSelected(
   selection: Parameters<typeof prepareJobs>[0],
   request: Request,
@@ -86,6 +97,8 @@ async function runSelected(
     out: options.out,
     seed: options.seed,
   };
+  const isAcceptanceTest = options.tag === ACCEPTANCE;
+  if (isAcceptanceTest) await leaveOut(selection, choices);
   const checked = await prepareJobs(selection, { ...choices, awaitsCluster: request.target !== undefined }, log);
   const beforeRun = { chosenRoutes: options.routes, isBrief: true };
   // Before the engine is prepared, which can take minutes. A running cluster's files are read only later.
@@ -97,6 +110,7 @@ async function runSelected(
     const { userStack } = executor;
     // Nothing resumes a run, and the command that repeats it has to work as it is printed.
     if (userStack?.project && request.target) userStack.project.options = request.target.options;
+    if (isAcceptanceTest && userStack) await leaveOut(selection, { ...choices, userStack });
     const prepared = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
     const jobs = options.events ? prepared.map(adaptToCaller) : prepared;
     if (userStack) await logWhatFilesSay(jobs, beforeRun);

@@ -1,7 +1,6 @@
 import { listTopologies, loadTopology, topologyOf } from '../../cluster/topology/topology.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { findDrill } from '../../scenario/file/suggest.js';
 import { wrap } from '../../verdict/report/terminal/text.js';
 import { formatJson } from '../json-output.js';
 
@@ -28,7 +27,7 @@ export async function formatScenariosAsJson(files: readonly string[]): Promise<s
     act: scenario.act?.trim() ?? null,
     stack: scenario.stack,
     file,
-    drill: findDrill(scenario.name) ?? null,
+    drill: scenario.acceptance ? scenario.name : null,
   }));
   return formatJson(scenarios);
 }

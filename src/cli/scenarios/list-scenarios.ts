@@ -7,8 +7,6 @@ interface ListedScenario {
   title: string;
   tags: readonly string[];
   file: string;
-  /** The drill with the same failure. */
-  drill: string | null;
 }
 
 /** The most common failures beside those with the tag `core`. All run on the default stack. */
@@ -52,12 +50,12 @@ export function formatCatalogue(all: readonly ListedScenario[], widths: Widths):
     const own = others.filter(({ file }) => dirname(file) === folder);
     return `${basename(folder)}:\n${formatTitles(own, widths.titles)}`;
   });
-  return [formatFirst(all, widths), ...groups, ...formatDrills(all), formatEnd(all, widths)].join('\n');
+  return [formatFirst(all, widths), ...groups, formatEnd(all, widths)].join('\n');
 }
 
-/** The scenarios that a filter has found, and their names as drills. */
+/** The scenarios that a filter has found. */
 export function formatMatches(scenarios: readonly ListedScenario[], widths: Widths): string {
-  return [formatTitles(scenarios, widths.titles), ...formatDrills(scenarios)].join('\n');
+  return formatTitles(scenarios, widths.titles);
 }
 
 function formatFirst(all: readonly ListedScenario[], widths: Widths): string {
@@ -69,14 +67,6 @@ function formatFirst(all: readonly ListedScenario[], widths: Widths): string {
 function formatEnd(all: readonly ListedScenario[], widths: Widths): string {
   const tags = [...new Set(all.flatMap((one) => one.tags))].toSorted();
   return ['Tags:', ...paragraph(tags.join(', '), widths.text, 2), '', ...NEXT_COMMANDS, ''].join('\n');
-}
-
-/** A paragraph with the scenarios that are drills too, or none. */
-function formatDrills(scenarios: readonly ListedScenario[]): string[] {
-  const both = scenarios.filter(({ drill }) => drill !== null);
-  const nameColumns = Math.max(NAME_COLUMNS, ...both.map(({ name }) => name.length));
-  const lines = both.map(({ name, drill }) => `  ${name.padEnd(nameColumns)}  --drills ${drill}\n`);
-  return lines.length === 0 ? [] : [`The same failure in \`audit\` and \`drill\`:\n${lines.join('')}`];
 }
 
 /** A line for each scenario. A title may be cut, but never a name. */

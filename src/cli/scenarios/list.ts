@@ -1,6 +1,6 @@
 import { ExitCode, UsageError } from '../../core/errors.js';
 import { readHeadings, type Heading } from '../../scenario/file/headings.js';
-import { findDrill, requireTag, suggestScenarios } from '../../scenario/file/suggest.js';
+import { requireTag, suggestScenarios } from '../../scenario/file/suggest.js';
 import { terminalWidth } from '../messages.js';
 import { formatCatalogue, formatMatches, formatOverview } from './list-scenarios.js';
 
@@ -30,10 +30,7 @@ export interface ListOptions {
 export async function listCommand(options: ListOptions = {}): Promise<CommandResult> {
   const { json = false, words = [], tag } = options;
   const isFiltered = words.length > 0 || tag !== undefined;
-  const scenarios = filterScenarios(readHeadings(), options).map((one) => ({
-    ...one,
-    drill: findDrill(one.name) ?? null,
-  }));
+  const scenarios = filterScenarios(readHeadings(), options);
   const width = terminalWidth(process.stdout);
   if (json || options.topologies) {
     // Only these need whole scenarios, and the hundreds of modules that check them.

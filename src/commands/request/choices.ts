@@ -76,6 +76,7 @@ async function resolveGiven(
     ...choices,
     consultRules:
       own || !choices.consultRules ? (scenario) => consultRules(scenario, own, userOptions) : choices.consultRules,
+    ...((own ?? !choices.fitFailure) && askListOfFailures(own, userOptions)),
     ...((own ?? !choices.recordConfiguration) && {
       recordConfiguration: async (scenario: Scenario) =>
         (await import('../../rules/question/record-configuration.js')).recordConfiguration(scenario, own),
@@ -86,6 +87,18 @@ async function resolveGiven(
     }),
     ...(further.length > 0 && { furtherSettings: further }),
     ...(Object.keys(userOptions).length > 0 && { userOptions }),
+  };
+}
+
+/** Both are called only with the user's stack, so the rules are loaded only then. */
+function askListOfFailures(own: Input | undefined, limits: UserOptions): Pick<Choices, 'fitFailure' | 'listLeftOut'> {
+  const load = () => import('../../rules/question/select-failures.js');
+  return {
+    fitFailure: async (scenario) => {
+      const standard = await (await load()).readStandard({ ...own, stack: scenario.stack }, limits);
+      await (await import('../../rules/question/fit-failure.js')).fitFailure(scenario, standard);
+    },
+    listLeftOut: async (stack) => (await load()).listLeftOut({ ...own, stack }),
   };
 }
 

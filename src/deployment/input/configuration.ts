@@ -18,7 +18,7 @@ import { predict } from '../../verdict/model/predictions.js';
 import type { TimedConfiguration } from '../../verdict/model/adviser.js';
 import { boundsOf, LOAD } from './bounds.js';
 import { consumerSlotOf } from './consumer-stack.js';
-import { entranceOf } from './entrance.js';
+import { entranceOf, listSingleProxies } from './entrance.js';
 import { labelOf, type Input, type Stack, findDeployment } from './input.js';
 import { versionOf } from './places.js';
 import { type Software } from '../../cluster/components/known-bugs/bug.js';
@@ -66,8 +66,8 @@ export async function configurationOf(input: Input): Promise<TimedConfiguration>
     ...boundsOf({ stack, keepalived, version }, resolved, config, written.commitsWait),
     addressNeedsDcs: vipManager.some((one) => needsDcs(one.config)),
     entrance: entranceOf(input),
+    singleProxies: listSingleProxies(input),
     // The death of a container's only program is the death of its host, which has a drill of its own.
-    knowsUnits: nodes.map((name) => stack.layout?.nodes[name]?.unit).some((unit) => unit && !unit.isContainer),
     isStandbyCluster: stack.layout?.isStandbyCluster,
     consumerSlot: consumerSlotOf(input),
     skippingCommits: commits?.skipping,

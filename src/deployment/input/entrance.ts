@@ -1,9 +1,10 @@
-import { POOLER_NAMES } from '../../cluster/components/router-models.js';
+import { POOLER_NAMES, PROXY_NAMES } from '../../cluster/components/router-models.js';
 import type { ProgramName } from '../../cluster/topology/programs/program.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
-import type { Entrance } from '../../verdict/hazards/promises.js';
+import type { Configuration, Entrance } from '../../verdict/hazards/promises.js';
 import type { Input } from './input.js';
 import { programsOnHostOf } from '../../cluster/topology/layout.js';
+import { findProxyDowntimeMs } from '../../cluster/topology/twin/unit.js';
 
 /** They give the address to the leader's host, whatever else runs there. */
 const READ_THE_LEADER: readonly ProgramName[] = ['vip-manager'];
@@ -24,4 +25,16 @@ export function entranceOf({ stack, whyNoAddress }: Input): Entrance | undefined
     programsOnHostOf(host, stack.layout).some((one) => one.startsWith('patroni')),
   );
   return { program, count, address: followsLeader ? 'leader' : 'shared', isBesideNodes };
+}
+
+/** Returns the user's proxies on the way of the writes of which there is only one. */
+export function listSingleProxies(input: Input): Configuration['singleProxies'] {
+  const entrance = entranceOf(input);
+  if (!entrance || entrance.address) return undefined;
+  const { proxies, poolers } = wayOf(input.stack);
+  const counts = { haproxy: proxies.length, pgbouncer: entrance.program === 'pgbouncer' ? poolers.length : 0 };
+  return PROXY_NAMES.filter((program) => counts[program] === 1).map((program) => {
+    const restart = input.stack.layout?.proxies?.[program];
+    return { program, downMs: restart && findProxyDowntimeMs(restart) };
+  });
 }

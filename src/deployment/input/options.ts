@@ -46,6 +46,8 @@ export type StackOptions = Omit<
   | 'userOptions'
   | 'consultRules'
   | 'recordConfiguration'
+  | 'fitFailure'
+  | 'listLeftOut'
 > & {
   /** The cluster's files and folders, or a stack file. `stack` is its other name, for one path. */
   config?: readonly string[] | undefined;

@@ -6,7 +6,7 @@ import { sparesPostgres, usesWatchdog } from '../../cluster/topology/twin/unit.j
 import { formatBound } from '../../core/units.js';
 import type { Found, Problem, Subject } from '../rule.js';
 import { fenceInPods } from './pods.js';
-import { describeDevices, isWithoutPassedDevice, NO_DEVICE, withoutDriver } from './units.js';
+import { describeDevices, isWithoutPassedDevice, withoutDriver } from './units.js';
 import { getProcedure } from '../../cluster/procedures/registry.js';
 
 const WATCHDOG = getProcedure('watchdog');
@@ -15,12 +15,6 @@ const WATCHDOG = getProcedure('watchdog');
 export const unfencedLeader: Problem = {
   name: 'no-watchdog',
   warn,
-  assumes: ({ hasWatchdog }, situations, harm) =>
-    hasWatchdog === undefined &&
-    situations.some((one) => one === 'patroni-hangs' || one === 'patroni-dies') &&
-    (harm === 'split-brain' || harm === 'loss')
-      ? { ...NO_DEVICE, assumed: 'none, as on the twin; no drill has run with one' }
-      : undefined,
 };
 
 const IN_CONTAINERS =

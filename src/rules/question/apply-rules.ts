@@ -47,11 +47,15 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
 export async function askRules(scenario: Scenario, read: Partial<Input>): Promise<Question> {
   const ofFiles: Input = { ...read, stack: scenario.stack };
   const input = scenario.userOptions?.set ? applySet(ofFiles) : ofFiles;
-  const answersFile = read.answersFile ?? ANSWERS_FILE;
+  return formQuestion(scenario, await addAcceptances(input));
+}
+
+/** Adds what the user has accepted in the file of answers, unless a command has read that. @throws as applyRules */
+export async function addAcceptances(input: Input): Promise<Input> {
+  const answersFile = input.answersFile ?? ANSWERS_FILE;
   const acceptFile = !input.stack.project && existsSync(answersFile) ? [answersFile] : [];
   const parts = listUntestedParts(input).map(({ name }) => name);
-  const accepted = await readAcceptances({ acceptFile }, parts);
-  return formQuestion(scenario, { ...input, answersFile, accepted });
+  return { ...input, answersFile, accepted: input.accepted ?? (await readAcceptances({ acceptFile }, parts)) };
 }
 
 function arrangeWorstCase(question: Question): void {

@@ -10,13 +10,15 @@ import { survives, type Failure } from '../weigh/failure.js';
 import type { Standard } from '../weigh/standard.js';
 import { listMachines } from '../../cluster/topology/layout.js';
 
-/** Returns the steps of a scenario as the rules see them: in the same terms as the drills of an audit. */
+/** Returns the steps of a scenario as the rules see them. */
 export function classifyFailure(scenario: Scenario, standard: Standard): Failure {
   const faults = listWithFullHolds(withStepTargets(scenario).steps);
   const found = new Set(faults.flatMap((step) => listSituations(step, scenario, standard)));
   const cutsReplication = faults.some((step) => 'from' in step && step.from === 'leader');
   if (cutsReplication && found.has('leader-gone')) found.add('divergence');
   if (scenario.steps.some((step) => 'lead' in step)) found.add('handover');
+  if (scenario.acceptance?.needs.includes('second-candidate')) found.add('each-node-leads');
+  if (scenario.acceptance?.needs.includes('logical-slot')) found.add('consumer-moves');
   if (found.has('host-lost') && hasDcsBesideNodes(scenario)) found.add('dcs-member-gone');
   return describeFailure([...found], standard);
 }
@@ -42,7 +44,7 @@ function hasDcsBesideNodes({ stack, steps }: Scenario): boolean {
 function listSituations(step: FaultStep, scenario: Scenario, standard: Standard): Situation[] {
   const { nodes, dcsMembers = 0 } = standard.configuration;
   const part = findPart(step.target);
-  const { takesNodeAway, keepsDown } = traitsOf(step);
+  const { takesNodeAway, keepsDown, killsOnce } = traitsOf(step);
   if (part === 'dcs') {
     if (!isLasting(step)) return ['dcs-stalls'];
     const isOneMember = ['dcs-leader', 'dcs-follower'].includes(step.target);
@@ -52,7 +54,7 @@ function listSituations(step: FaultStep, scenario: Scenario, standard: Standard)
   if (part === 'proxy')
     return [takesNodeAway && ['vip-holder', 'vip-standby'].includes(step.target) ? 'holder-lost' : 'proxy-lost'];
   // A pooler beside PostgreSQL.
-  if (PROXY_NAMES.some((name) => name === keepsDown)) return ['proxy-lost'];
+  if (PROXY_NAMES.some((name) => name === (keepsDown ?? killsOnce))) return ['proxy-lost'];
   if (part === 'replica' || part === 'sync-standby') return listOfReplica(step);
   // A node that the user names is the leader in the worst case, unless the scenario expects the leader to stay.
   const isNamedNode = nodes.some(({ name }) => name === step.target);

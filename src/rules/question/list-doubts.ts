@@ -69,6 +69,8 @@ function listHarms(untested: Untested, { failure, standard: { configuration } }:
   return isOfRoute ? [...harms, 'outage-of-route'] : harms;
 }
 
+const OF_DEAD_ROUTE: HarmKind[] = ['outage', 'hang', 'unanswered', 'read-outage'];
+
 /** Returns the warnings that would decide the question if their assumptions were true. */
 function listOfWarnings(question: Question): FileDoubt[] {
   const { warnings, standard, failure, asked } = question;
@@ -82,6 +84,8 @@ function listOfWarnings(question: Question): FileDoubt[] {
     const [place = 'Your configuration'] = listBlamedLines(warning, question);
     const reason = `${place} may rule this result out: ${text}. That assumes ${restsOn.subject}: ${restsOn.assumed}.`;
     const questions = [askAboutAssumption(warning, question)];
+    if (warning.actedOut)
+      return [{ reason, step: describeAnswer(restsOn, question), questions, affects, mayCause: OF_DEAD_ROUTE }];
     // A test cluster that does not form has only acted out the assumption.
     const causes = warning.symptoms?.some(({ harm }) => harm === 'no-cluster') ? ['no-cluster'] : [];
     return [{ reason, step: describeAnswer(restsOn, question), questions, rule: about, affects, mayCause: causes }];

@@ -9,7 +9,7 @@ import { describeFailure } from './classify-failure.js';
 import { describeFix } from './describe-fix.js';
 import type { Question } from './question.js';
 
-/** A failure that an audit tries, with the built-in scenario that is like it. */
+/** Another failure, with its built-in scenario. */
 interface OtherFailure {
   situations: readonly Situation[];
   scenario?: string;
@@ -29,8 +29,8 @@ const OTHER_FAILURES: readonly OtherFailure[] = [
   { situations: ['patroni-dies'], scenario: 'patroni-kill' },
   { situations: ['leader-gone', 'patroni-hangs'], scenario: 'patroni-freeze' },
   { situations: ['leader-gone', 'divergence'], scenario: 'leader-diverged' },
-  { situations: ['network-blip', 'host-lost'], scenario: 'leader-short-cuts' },
-  { situations: ['each-node-leads'] },
+  { situations: ['network-blip', 'host-lost'], scenario: 'short-cut' },
+  { situations: ['each-node-leads'], scenario: 'every-node-leads' },
   { situations: ['proxy-lost', 'holder-lost'] },
 ];
 

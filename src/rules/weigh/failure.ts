@@ -2,13 +2,11 @@ import type { HarmKind } from '../../verdict/hazards/harms.js';
 import type { Situation, Symptom, Warning } from '../rule.js';
 import type { ObjectiveName, Standard } from './standard.js';
 
-/** A drill, or the steps of a scenario, as the rules see them. */
+/** The steps of a scenario, as the rules see them. */
 export interface Failure {
   situations: readonly Situation[];
   /** Whether the configuration promises that writes come back while the fault lasts. */
   isSurvived: boolean;
-  /** The harms that the steps force on purpose. */
-  forces?: readonly HarmKind[];
   /** The user asks about this failure alone. An audit also answers for those that none of its drills tries. */
   isOnlyOne?: true;
 }
@@ -38,7 +36,7 @@ export function showsIn(
 /** Whether the promises say that a failure shows the symptom: by its rule, or since the cluster does not survive it. */
 export function isExpectedIn(failure: Failure, symptom: Symptom): boolean {
   const staysDown = !failure.isSurvived && symptom.lastsUntilHeal === true && symptom.when !== undefined;
-  return showsIn(failure, symptom) && !failure.forces?.includes(symptom.harm) && (symptom.isExpected ?? staysDown);
+  return showsIn(failure, symptom) && (symptom.isExpected ?? staysDown);
 }
 
 /** Whether a warning misses this objective in one of these failures, if all that is assumed were true. */
@@ -79,6 +77,6 @@ export function survives(situation: Situation, { promises }: Standard): boolean 
     case 'dcs-member-gone':
       return promises.writesWithoutDcs || promises.dcsSurvivesMember === true;
     default:
-      return situation !== 'disk-hangs';
+      return true;
   }
 }

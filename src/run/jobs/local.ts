@@ -70,8 +70,7 @@ export class LocalExecutor implements Executor {
     const first = await this.runOnce(job, openView, false);
     // A repeat would break the user's own cluster more often than asked, or leave a second stack running.
     if (project || this.options.keep || signal.aborted || !isExcusedByMachine(first)) return first;
-    // An audit repeats its drills itself, since it keeps every run and a worker hands in only one.
-    if (job.scenario.isDrill || job.isRepeatedByCaller) return first;
+    if (job.isRepeatedByCaller) return first;
     // The caller's own steps cannot be taken again.
     if (job.liveSteps) return first;
     const repeatedAfter = first.result.cause ?? first.result.verdict;
@@ -149,7 +148,7 @@ function servesNextRun({ scenario, liveSteps }: Job, outcome: RunOutcome): boole
   if (liveSteps) return isFit({ ...outcome, events: outcome.events.filter(({ kind }) => kind !== 'step') });
   // A cluster that failed this run may fail the next one for the same reason.
   // A new twin would be just as slow, and would need its bring-up and the runbook again.
-  const isCostly = hasData(scenario.stack) || scenario.isDrill === true;
+  const isCostly = hasData(scenario.stack) || scenario.isBuiltIn === true;
   const hasFailed = outcome.result.verdict === 'fail' && !(isCostly && wasOnlySlow(outcome));
   return !hasFailed && isFit(outcome);
 }

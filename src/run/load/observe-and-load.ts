@@ -94,12 +94,12 @@ function awaitLoadBaseline(run: RunState): Promise<void> {
   // The caller times its fault against its own code. The judge notes a thin baseline.
   if (run.options.scenario.testExpects) return Promise.resolve();
   const { recorder, view, clock, signal } = run;
-  const { load, isDrill = false } = run.options.scenario;
+  const { load, isBuiltIn = false } = run.options.scenario;
   return awaitBaseline({
     events: recorder.events,
     leader: view.leader,
     writesPerSecond: load.writesPerSecond,
-    isDrill,
+    isBuiltIn,
     now: () => clock.now(),
     signal,
   });

@@ -44,7 +44,7 @@ export function findLimitMs({ userOptions, expect: { writeOutage } }: Scenario):
 /** The limit that holds for every route, session and client. That of a built-in scenario is about its first route. */
 function findUsersLimitMs(scenario: Scenario): number | undefined {
   const isOwn = listWritten(scenario).limits.some(({ origin }) => origin === 'user');
-  if (!isOwn || scenario.isDrill || scenario.stack.project) return scenario.userOptions?.rtoMs;
+  if (!isOwn || scenario.stack.project) return scenario.userOptions?.rtoMs;
   const limits = [findLimitMs(scenario) ?? [], ...listClientLimitsMs(scenario)].flat();
   return limits.length === 0 ? undefined : Math.max(...limits);
 }
@@ -134,16 +134,16 @@ export async function awaitLastAnswers(scenario: Scenario, context: Context): Pr
 /**
  * Lets a fault last while writes are down, since an earlier heal would end the outage in the cluster's place. One that
  * has waited for a failover lasts until the outage is measured. One with a fixed hold lasts until Patroni has acted and
- * the RTO is over. A real cluster is broken for no longer than its plan says, and the steps of a drill wait by themselves.
+ * the RTO is over. A real cluster is broken for no longer than its plan says.
  */
 export async function outlastOutage(
   scenario: Scenario,
   context: Context & Pick<StepContext, 'loop'>,
   isUntilFailover: boolean,
 ): Promise<void> {
-  const { userOptions, stack, isDrill, departures = [] } = scenario;
+  const { userOptions, stack, departures = [] } = scenario;
   const { view, clock, signal, loop } = context;
-  if (stack.project || isDrill || departures.some(({ kind }) => kind === 'restart')) return;
+  if (stack.project || departures.some(({ kind }) => kind === 'restart')) return;
   const beganMs = clock.now();
   const awaitWrites = async (routes: readonly string[], endMs: number): Promise<boolean> => {
     while (clock.now() < endMs && areWritesDown(view, beganMs, routes)) await sleep(20, signal);

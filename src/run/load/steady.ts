@@ -28,8 +28,8 @@ export interface SteadyOptions {
   writesPerSecond: number;
   /** Sets a lower rate of writes. Absent if the load has to stay as it is. */
   lower?: ((writesPerSecond: number) => void) | undefined;
-  /** The user cannot set the load of a drill. */
-  isDrill?: boolean;
+  /** The user does not write the load of a built-in scenario. */
+  isBuiltIn?: boolean;
   /** Returns the number of writes answered so far. */
   answered: () => number;
   /** Called at the start of each attempt to measure a steady load. */
@@ -42,7 +42,7 @@ export interface SteadyOptions {
 
 /** The steady phase of a run. An application's test does not depend on our writer's pace, so it only waits. */
 export async function runSteadyPhase(run: RunState, workload: Pick<Workload, 'setRates'>): Promise<void> {
-  const { steady, load, adaptiveLoad, isDrill = false, testExpects } = run.options.scenario;
+  const { steady, load, adaptiveLoad, isBuiltIn = false, testExpects } = run.options.scenario;
   const { view, signal } = run;
   let loweredLoad: Rates | undefined;
   const begin = (): void =>
@@ -62,7 +62,7 @@ export async function runSteadyPhase(run: RunState, workload: Pick<Workload, 'se
     forMs: steady.ms,
     writesPerSecond: settled ?? load.writesPerSecond,
     lower: adaptiveLoad ? lower : undefined,
-    isDrill,
+    isBuiltIn,
     answered: () => view.answered,
     begin,
     signal,
@@ -138,12 +138,12 @@ function halveRate(perSecond: number, limit: number): number {
 
 function refuseLoad(
   sustained: number,
-  { writesPerSecond: asked, isDrill }: Pick<SteadyOptions, 'writesPerSecond' | 'isDrill'>,
+  { writesPerSecond: asked, isBuiltIn }: Pick<SteadyOptions, 'writesPerSecond' | 'isBuiltIn'>,
   needed = '',
 ): BaselineError {
   const carried = `this machine sustains ${Math.round(sustained)} of ${asked} writes/s${needed}`;
   const rate = Math.max(LEAST_PER_SECOND, Math.round(sustained / 2));
-  const advice = asked > rate && !isDrill ? `. Lower load.writesPerSecond in the scenario to ${rate}` : '';
+  const advice = asked > rate && !isBuiltIn ? `. Lower load.writesPerSecond in the scenario to ${rate}` : '';
   return new BaselineError(`${carried}: no fault was injected${advice}`, { hint: HINT });
 }
 
@@ -175,7 +175,7 @@ async function stretch(options: SteadyOptions, beforeMs: number): Promise<{ stea
 const BASELINE_SHARE = 0.92;
 const LOOK_MS = 20;
 
-interface BaselineOptions extends Pick<SteadyOptions, 'writesPerSecond' | 'isDrill' | 'signal'> {
+interface BaselineOptions extends Pick<SteadyOptions, 'writesPerSecond' | 'isBuiltIn' | 'signal'> {
   /** The history so far, which grows. */
   events: readonly HistoryEvent[];
   leader: string | null;

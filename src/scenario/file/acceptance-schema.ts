@@ -1,5 +1,8 @@
 import { z } from 'zod';
 
+/** The tag of the scenarios on the list of failures. */
+export const ACCEPTANCE = 'acceptance';
+
 /** What a cluster must have for a failure to apply. `rules/question/needs.ts` says what each word means. */
 const NEEDS = [
   'replica',

@@ -65,6 +65,8 @@ export interface Chosen extends DataChoices, ServiceOptions, WrittenPackages {
   awaitsCluster?: boolean | undefined;
   /** Whether a twin without a proxy gets ours (added-proxy.ts). By default it does for a service. */
   needsProxy?: boolean | undefined;
+  /** Fits a scenario from the list of failures to `userStack` (rules/question/fit-failure.ts). */
+  fitFailure?: ((scenario: Scenario) => Promise<void>) | undefined;
 }
 
 const INVALID = 'SCENARIO_INVALID';
@@ -90,6 +92,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     userStack,
     awaitsCluster,
     needsProxy,
+    fitFailure,
     clients,
     app,
     appUrl,
@@ -131,6 +134,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   const isChosen = isToRun || (userStack ?? clients ?? appUrl) !== undefined;
   const builtIn = isChosen ? await builtInLike(scenario) : undefined;
   if (isChosen) await forgetEarlierRun(scenario, userStack !== undefined);
+  if (builtIn?.acceptance && userStack) await fitFailure?.(scenario);
   if (userStack && chosen.replication) scenario.stack.settings = withoutReplication(scenario.stack.settings);
   Object.assign(scenario.stack, Object.fromEntries(given), mergeVersions(scenario.stack, chosen));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
@@ -147,7 +151,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     );
   if (hasRun) return { scenario, file, source: text };
   const unknownNodes = await resolveNodeNames(scenario, {
-    isTyped: !builtIn && !scenario.hasResolvedNames && !scenario.isDrill,
+    isTyped: !builtIn && !scenario.hasResolvedNames,
     hasOwnFirstLeader: writtenStack.firstLeader !== undefined,
   });
   if (unknownNodes.length > 0) throw refusal(file, locateIssues(unknownNodes, source), INVALID);
@@ -205,8 +209,8 @@ async function builtInLike({ name, steps, expect }: Scenario): Promise<Scenario 
  * expectations that the user has edited since.
  */
 async function forgetEarlierRun(scenario: Scenario, hasOtherStack: boolean): Promise<void> {
-  const isFitted = scenario.departures !== undefined || scenario.isWorstCase === true;
-  const file = isFitted && !scenario.isDrill ? fileOfScenario(scenario.name) : undefined;
+  const isFitted = scenario.departures !== undefined || (scenario.isWorstCase && scenario.userOptions) !== undefined;
+  const file = isFitted ? fileOfScenario(scenario.name) : undefined;
   const original = file === undefined ? undefined : await loadScenarioFile(file, { hasRun: true });
   const isUnedited = isDeepStrictEqual(original?.scenario.expect, scenario.expect);
   if (hasOtherStack) delete scenario.missingPremise;
@@ -214,7 +218,7 @@ async function forgetEarlierRun(scenario: Scenario, hasOtherStack: boolean): Pro
   delete scenario.isBuiltIn;
   delete scenario.departures;
   delete scenario.adapted;
-  if (!scenario.isDrill) delete scenario.isWorstCase;
+  delete scenario.isWorstCase;
 }
 
 /**

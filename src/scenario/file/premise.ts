@@ -19,6 +19,8 @@ export async function findMissingPremise(found: Case, builtIn: Scenario): Promis
   const { stack, clients } = found.scenario;
   // `--set` alone varies our own stack on purpose. A run with a service asks about the service, on any cluster.
   if ((stack.file ?? stack.project) === undefined || hasService(clients)) return undefined;
+  // It keeps `acceptance` only on a cluster that has all it needs (rules/question/fit-failure.ts).
+  if (found.scenario.acceptance) return undefined;
   const missing = [
     ...(await listMissingPrograms(found, builtIn)),
     ...(await listMissingSettings(found, builtIn)),

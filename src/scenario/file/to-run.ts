@@ -35,6 +35,8 @@ export interface Choices extends Chosen {
   checksVersions?: boolean;
   /** Adds to the scenario what the rules know of its cluster and its failure (rules/question/apply-rules.ts). */
   consultRules?: ((scenario: Scenario) => Promise<void>) | undefined;
+  /** Returns why each failure of the list is left out on that stack (rules/question/select-failures.ts). */
+  listLeftOut?: ((stack: Scenario['stack']) => Promise<Map<string, string>>) | undefined;
   /** Returns what a campaign keeps of the user's files, and of the rules' findings (rules/question/record-configuration.ts). */
   recordConfiguration?: ((scenario: Scenario) => Promise<ConfigurationRecord>) | undefined;
 }
@@ -57,6 +59,7 @@ export async function loadToRun(
     userOptions,
     consultRules,
     recordConfiguration: _record,
+    listLeftOut: _listLeftOut,
     ...chosen
   }: Choices,
 ): Promise<Scenario> {

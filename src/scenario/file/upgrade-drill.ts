@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { isMapping } from '../../cluster/topology/pass-through-settings.js';
 import { parseDuration } from '../../core/units.js';
+import { upgradeName } from './former-names.js';
 
 /** `expect.drill`, as the scenarios of drills had it up to 0.15.0. Today's schema checks the values that are passed on. */
 const drillSchema = z
@@ -19,8 +20,17 @@ const drillSchema = z
   })
   .partial();
 
-/** Turns the `expect.drill` of a stored scenario into ordinary limits. One that is not valid stays, and is refused. */
+/** Makes the stored scenario of a drill an ordinary one, which has its limits in `expect`. */
 export function upgradeDrill(stored: unknown): unknown {
+  const upgraded = upgradeLimits(stored);
+  if (!isMapping(upgraded)) return upgraded;
+  const { isDrill: wasDrill, ...scenario } = upgraded;
+  if (wasDrill === undefined && upgraded === stored) return stored;
+  return { ...scenario, name: upgradeName(String(scenario['name'])), isWorstCase: true, hasResolvedNames: true };
+}
+
+/** Turns `expect.drill` into ordinary limits. One that is not valid stays, and is refused. */
+function upgradeLimits(stored: unknown): unknown {
   if (!isMapping(stored) || !isMapping(stored['expect'])) return stored;
   const { drill, ...expect } = stored['expect'];
   const { data } = drillSchema.safeParse(drill);
@@ -38,5 +48,5 @@ export function upgradeDrill(stored: unknown): unknown {
     ...(rpo !== undefined && { lostWrites: parseDuration(rpo) === 0 ? 0 : `<= ${rpo}` }),
     excusedBugs,
   };
-  return { ...stored, isDrill: true, expect: { ...expect, ...limits } };
+  return { ...stored, expect: { ...expect, ...limits } };
 }

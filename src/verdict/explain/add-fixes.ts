@@ -18,8 +18,6 @@ const WITH_HUNG_CONNECTIONS = 'These times include connections that wait at a si
 
 /** Gives the causes of a run the fixes that follow from its records. `failed` are the checks that were missed. */
 export function addFixes(causes: readonly Cause[], failed: readonly Check[], analysis: Analysis): Cause[] {
-  // An audit has one fix for all its drills.
-  if (analysis.scenario.isDrill) return [...causes];
   const withTimers = addTimerFix(causes, failed, analysis);
   const ofReads = failed.find(({ name }) => name === 'read-outage');
   const isAdvised = causes.some(({ check, mistake }) => check === ofReads?.name && mistake);

@@ -63,8 +63,8 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
     );
     const observed = [...sentences, ...proven.map(({ id }) => `That is the known bug ${id}.`)].join(' ');
     const explanation = [...errors, ...describeShown(shown), observed].filter(Boolean).join(' ');
-    // An audit has the fixes of its rules, and a known bug has its own remedy.
-    const hasRemedy = remedies.length > 0 && !isLeftToAudit(check, analysis) && proven.length === 0;
+    // A known bug has its own remedy.
+    const hasRemedy = remedies.length > 0 && proven.length === 0;
     return {
       check: check.name,
       finding: sentence(check.reason ?? check.name, analysis.facts.patroniNodes),
@@ -91,12 +91,6 @@ function describeShown({ timeSpent, state }: Shown = {}): string[] {
     ...(times ? [`Where the time went: ${times.join('; ')}.`] : []),
     ...(state && rows ? [`At ${formatDuration(state.afterMs)}, ${rows.join(' ')}`] : []),
   ];
-}
-
-/** No fix of a rule brings back a member of the user's own cluster that a drill has left out. */
-function isLeftToAudit({ name }: Check, { scenario }: Analysis): boolean {
-  const isRepair = scenario.stack.project !== undefined && name === 'rejoin';
-  return scenario.isDrill === true && !isRepair;
 }
 
 /**

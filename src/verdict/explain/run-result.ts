@@ -15,7 +15,6 @@ import type { Holding } from '../measure/routes/two-holders.js';
 import type { NodeError } from '../measure/rejoin/node-errors.js';
 import type { Decisions } from './decisions/decisions.js';
 import type { Cause } from './explain-cause.js';
-import type { DrillSummary } from './drill-summary.js';
 import type { HungPool } from '../measure/outage/hung-sessions.js';
 import type { Unanswered } from '../measure/outage/unanswered.js';
 import type { Difference } from '../../history/cluster-state.js';
@@ -183,8 +182,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   };
   misroutes: { writeSessionsOnReplica: number; readSessionsOnPrimary: number };
   rejoin: Rejoin;
-  /** Only for a drill. */
-  drill?: DrillSummary;
+  /** Why the run did not come to its end, with the code of that error; absent if it did. */
+  aborted?: { cause: string; code: string };
   checks: Check[];
   /** The events behind the counts above. Absent in older runs. */
   evidence?: CountEvidence;

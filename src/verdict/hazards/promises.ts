@@ -55,8 +55,6 @@ export interface Configuration {
   hasWatchdog?: boolean | undefined;
   /** The least time by which a watchdog fires before the leader key expires. */
   watchdogMarginMs?: number | undefined;
-  /** The systemd unit of some node is known. */
-  knowsUnits?: boolean | undefined;
   /** It follows another cluster, and takes no writes. */
   isStandbyCluster?: boolean | undefined;
   /** Only of a twin, which can be given a consumer. */
@@ -81,6 +79,8 @@ export interface Configuration {
   addressNeedsDcs?: boolean | undefined;
   /** Absent where applications connect to PostgreSQL itself, or nothing tells. */
   entrance?: Entrance | undefined;
+  /** Those of which the files show one, without a virtual IP. `downMs`: until it is restarted, if the files tell. */
+  singleProxies?: readonly { program: ProxyName; downMs: number | undefined }[] | undefined;
   /** The longest that the proxy keeps sessions at a leader whose host is silent. */
   leaderDropMs?: number | undefined;
   /** The judge's upper bound of the write outage when the leader's host dies. */

@@ -8,7 +8,6 @@ import type { Analysis } from '../measure/analysis.js';
 import { brokenPartOf } from '../explain/broken-part.js';
 import { runCheck } from '../checks/run-check.js';
 import { CHECKS, hasTag } from '../checks/index.js';
-import { drillSummaryIn } from '../explain/drill-summary.js';
 import { conditionsOf } from '../measure/cluster/conditions.js';
 import { neverBegan, phaseStart, type Facts } from '../measure/events/facts.js';
 import { harnessLoadOf } from '../measure/harness/harness-load.js';
@@ -186,7 +185,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     splitBrain: attempt('splitBrain', () => splitBrainResult(analysis)) ?? CRASHED.splitBrain,
     misroutes: attempt('misroutes', () => misroutesResult(analysis)) ?? CRASHED.misroutes,
     rejoin: attempt('rejoin', () => rejoinResult(analysis)) ?? CRASHED.rejoin,
-    ...attempt('drill', () => drillSummaryIn(analysis, checks)),
+    ...(facts.aborted && { aborted: { cause: causeOf('pass', [], facts.aborted) ?? '', code: facts.aborted.code } }),
     checks,
     ...attempt('evidence', () => ({ evidence: countEvidenceOf(analysis) })),
     harness: attempt('harness', () => harnessOf(analysis)) ?? CRASHED.harness,

@@ -13,18 +13,31 @@ import { renameNodes } from './node-names.js';
 /**
  * JUnit as GitHub and GitLab read it: a suite per scenario, a case per check. Inconclusive is `skipped` with its
  * reason. A run that could not be judged has a case named `run`, so that it is not overlooked. The message of the case
- * that decides is the run's result. `contexts` are in the order of `results`.
+ * that decides is the run's result. `contexts` are in the order of `results`. `top` is a suite before the runs,
+ * such as the objectives of an audit.
  */
-export function renderJUnit(results: readonly RunResult[], contexts: readonly ResultContext[] = []): string {
+export function renderJUnit(
+  results: readonly RunResult[],
+  contexts: readonly ResultContext[] = [],
+  top?: { name: string; cases: readonly Case[]; stamp: VersionStamp },
+): string {
   const suites = results.map(renameNodes).map((result, index) => {
     const drawn = formatResult(result, contexts[index] ?? {}, { width: 80, color: false }).trimEnd();
     return { result, drawn, cases: casesOf(result, drawn) };
   });
-  const total = totals(suites.flatMap(({ cases }) => cases));
+  const total = totals([top ?? [], suites].flat().flatMap(({ cases }) => cases));
   const time = seconds(results.reduce((sum, result) => sum + result.durationMs, 0));
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="patroni-chaos" ${total} time="${time}">`,
+    ...(top
+      ? [
+          `  <testsuite name="${xml(top.name)}" ${totals(top.cases)} time="0.000">`,
+          ...renderProperties(top.stamp),
+          ...top.cases.flatMap((one) => testcase(one, { scenario: top.name }, '0.000')),
+          '  </testsuite>',
+        ]
+      : []),
     ...suites.map(({ result, cases, drawn }) => suite(result, cases, drawn)),
     '</testsuites>',
     '',

@@ -99,6 +99,12 @@ export function formatOverall(results: readonly RunResult[], unrun: number, scre
   return `${c.bold(painter(verdict, c)(word))}${text.slice(word.length)}\n`;
 }
 
+/** A run in one line, without its name. */
+export function describeRun(result: RunResult): string {
+  const summary = result.verdict === 'pass' ? summarizePass(result) : renameNodes(result).headline;
+  return `${VERDICT_LABELS[result.verdict]}, ${summary}`;
+}
+
 function summarizePass(result: RunResult): string {
   const { timings, writes } = result;
   const { count: outages = 0, longestMs = 0 } = timings.writeOutages ?? {};

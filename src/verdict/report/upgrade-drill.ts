@@ -1,12 +1,15 @@
 import type { Check } from '../checks/result.js';
-import type { DrillSummary } from '../explain/drill-summary.js';
 import type { RunResult } from '../explain/run-result.js';
 import type { OutageSummary } from '../measure/outage/record.js';
 import { listRecords } from '../explain/outage-end.js';
+import { upgradeName } from '../../scenario/file/former-names.js';
 
-/** What a drill said of its outage up to 0.15.0. */
-interface StoredDrill extends DrillSummary {
-  downtime?: unknown;
+/** What the run of an audit or a game day had beside its checks, up to 0.16.0. The last two ended with 0.15.0. */
+interface StoredDrill {
+  brokenOff?: string;
+  errorCode?: string;
+  /** The checks that failed only because the run was broken off. */
+  excused?: string[];
   unended?: 'for-good' | 'cut-short';
   lastsUntilHeal?: boolean;
 }
@@ -18,24 +21,27 @@ const SUCCESSORS = new Map([
   ['old-leader', 'rejoin'],
 ]);
 
-/** Gives the stored result of a drill the ordinary checks and records in the place of its own. */
-export function upgradeDrillResult(result: RunResult): RunResult {
-  const stored: StoredDrill | undefined = result.drill;
-  if (stored?.lastsUntilHeal === undefined) return result;
-  const { downtime: _downtime, unended: _unended, lastsUntilHeal: _lasts, ...drill } = stored;
-  const rank = ({ name, verdict }: Check): number =>
-    stored.excused?.includes(name) ? 1 : ['pass', 'inconclusive', 'fail'].indexOf(verdict);
-  const rename = ({ name }: Check): string => SUCCESSORS.get(name) ?? name;
-  const gravestFirst = result.checks.toSorted((a, b) => rank(b) - rank(a));
-  const kept = result.checks.filter((check) => gravestFirst.find((one) => rename(one) === rename(check)) === check);
+/** Makes the stored result of a drill that of an ordinary run, under the name of its scenario. */
+export function upgradeDrillResult({ drill, ...result }: RunResult & { drill?: StoredDrill }): RunResult {
+  const scenario = result.tags.includes('audit') ? upgradeName(result.scenario) : result.scenario;
+  if (!drill) return { ...result, scenario };
+  const { brokenOff, errorCode: code = '', excused } = drill;
+  // Without that list, only the verdict tells whether the checks of a run that was broken off stand.
+  const isExcused = ({ name }: Check): boolean =>
+    excused?.includes(name) ?? (brokenOff !== undefined && result.verdict !== 'fail');
+  const checks = result.checks.map((check): Check => ({
+    ...check,
+    name: SUCCESSORS.get(check.name) ?? check.name,
+    verdict: isExcused(check) ? 'inconclusive' : check.verdict,
+  }));
+  const rank = ({ verdict }: Check): number => ['pass', 'inconclusive', 'fail'].indexOf(verdict);
+  const gravestFirst = checks.toSorted((a, b) => rank(b) - rank(a));
   return {
     ...result,
-    checks: kept.map((check) => ({ ...check, name: rename(check) })),
-    outages: upgradeRecords(result, stored),
-    drill: {
-      ...drill,
-      ...(stored.excused && { excused: kept.filter(({ name }) => stored.excused?.includes(name)).map(rename) }),
-    },
+    scenario,
+    checks: checks.filter((check) => gravestFirst.find(({ name }) => name === check.name) === check),
+    outages: upgradeRecords(result, drill),
+    ...(brokenOff !== undefined && { aborted: { cause: brokenOff, code } }),
   };
 }
 
@@ -46,12 +52,3 @@ function upgradeRecords(result: RunResult, { unended, lastsUntilHeal }: StoredDr
   return result.outages.map((record) => (record === longest ? { ...record, end: 'endless' } : record));
 }
 
-/**
- * For a drill that lists no excused checks and cannot be judged again. If it was broken off, only its verdict tells
- * whether its checks stand.
- */
-export function upgradeExcused(result: RunResult): RunResult {
-  const { drill, verdict, checks } = result;
-  if (drill?.brokenOff === undefined || drill.excused) return result;
-  return { ...result, drill: { ...drill, excused: verdict === 'fail' ? [] : checks.map(({ name }) => name) } };
-}

@@ -1,6 +1,6 @@
 import { describeProblems } from '../../../history/no-cluster.js';
 import { findMistakeBehind } from '../mistakes.js';
-import { defineCheck, fail, inconclusive, pass } from '../check.js';
+import { defineCheck, fail } from '../check.js';
 import { formatList } from '../../../core/words.js';
 
 const EXPECTED = 'the nodes form one cluster';
@@ -15,11 +15,9 @@ export const clusterForms = defineCheck({
   tags: ['before-load'],
   machineCanExplain: false,
   judge: (analysis) => {
-    const { scenario, facts } = analysis;
-    if (!scenario.isDrill && !facts.aborted?.noCluster) return null;
+    const { facts } = analysis;
     const { primaries, problems } = facts.aborted?.noCluster ?? {};
-    if (!primaries || !problems)
-      return facts.start ? pass(EXPECTED, 'they did') : inconclusive(EXPECTED, '–', 'no cluster was seen');
+    if (!primaries || !problems) return null;
     // The cause names the line of a rule's warning itself.
     const ofRule = findMistakeBehind('cluster-forms', 'no-cluster', analysis)?.at;
     const located = problems.map(({ at, ...problem }) =>

@@ -111,13 +111,13 @@ function wasEveryReplicaHit({ facts, injections, leadership }: Analysis): boolea
   return facts.patroniNodes.every((node) => node === leadership.after || injections.some((one) => hits(one, node)));
 }
 
-/** A drill that has given its only replica up does not wait for reads, though that replica may return just then. */
+/** A run that has given its only replica up does not wait for reads, though that replica may return just then. */
 function endedTooSoon(analysis: Analysis): boolean {
   const {
     scenario,
     facts,
     rejoin: { healedMs, ms },
   } = analysis;
-  if (!scenario.isDrill || healedMs === null || ms === null || !wasEveryReplicaHit(analysis)) return false;
+  if (scenario.expect.rejoin !== 'eventually' || healedMs === null || ms === null || !wasEveryReplicaHit(analysis)) return false;
   return facts.load.toMs - (healedMs + ms) < READS_FOLLOW_MS && !facts.waits.some(({ what }) => what === 'reads');
 }

@@ -52,9 +52,9 @@ function addClientLimits({ limits }: LimitList, { clientLimits }: Scenario): voi
   Object.assign(limit, { bound, origin: 'user' });
 }
 
-/** Whether the user gave a limit to a built-in scenario. A drill has its limits in `expect` already. */
-function isAskedByLimit({ isWorstCase, isDrill }: Scenario): boolean {
-  return isWorstCase === true && !isDrill;
+/** Whether the user gave a limit to a built-in scenario. */
+function isAskedByLimit({ isWorstCase, userOptions }: Scenario): boolean {
+  return isWorstCase === true && userOptions !== undefined;
 }
 
 /** A later replacement overrules an earlier one. */
@@ -71,7 +71,7 @@ function listReplacements(scenario: Scenario, facts: Facts): Replacement[] {
   }
   const replacements = [dropDemandedHarm(scenario)];
   if (isBuiltIn) replacements.push(dropOurFigures(expect), ...listPredictions(scenario, facts));
-  // As in an audit. A bound of our model must not fail a cluster that meets its owner's limit.
+  // A bound of our model must not fail a cluster that meets its owner's limit.
   if (isBuiltIn && userOptions?.rtoMs !== undefined)
     replacements.push({ bounds: { writeOutage: 'any' }, origin: 'prediction', why: 'Your RTO limits the outage' });
   replacements.push({ ...onePrimary, why: 'Two primaries are never a pass' });

@@ -7,7 +7,7 @@ import type { RedCase } from './red-cases.js';
 type Asked = Partial<ScenarioInput['expect']>;
 
 const asking = (asked: Asked, change: Partial<ScenarioInput> = {}): RedCase['scenario'] & {} =>
-  scenario({ isDrill: true, ...change }, { leader: 'any', writeOutage: 'any', timeline: 'any', ...asked });
+  scenario({ isWorstCase: true, ...change }, { leader: 'any', writeOutage: 'any', timeline: 'any', ...asked });
 const KILL = { fault: 'kill', target: 'leader', node: 'patroni1' };
 
 /** Leader kill whose heal begins at that time. */

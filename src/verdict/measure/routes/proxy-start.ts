@@ -23,7 +23,7 @@ interface EarlyMisroutes {
  */
 export function findEarlyMisroutes(analysis: Analysis): EarlyMisroutes | undefined {
   const { scenario, routes } = analysis;
-  if (!(scenario.isDrill ?? scenario.isWorstCase ?? scenario.isBuiltIn)) return undefined;
+  if (!(scenario.isWorstCase ?? scenario.isBuiltIn)) return undefined;
   const bursts = (routes.length === 0 ? [analysis] : routes).flatMap((route) => listBursts(route, analysis));
   if (bursts.length === 0) return undefined;
   return { writes: [...new Set(bursts.flatMap(({ writes }) => writes))], ms: findMax(bursts.map(({ ms }) => ms)) };

@@ -13,9 +13,10 @@ import { runIndex, verdictOf, type Found, type FoundRun, type Group, type Row, t
 import { describeSubject, formatLimits, isAcceptanceTest, listDifferences, nameConfiguration } from './subject.js';
 import { describeEarlier, describeSpan, headlineOf, isPassAssumed, surroundings, totals } from './totals.js';
 import { formatLength } from '../lower-bounds.js';
+import { CHART_STYLE, drawChart, type Comparison } from './chart.js';
 
 /** The tables of all groups have the same columns. */
-const STYLE = `${TREND_STYLE}h2 .soft{font-weight:400;font-size:14px;margin-left:4px}#surroundings th,#campaigns :is(th,a){white-space:nowrap}
+const STYLE = `${TREND_STYLE}${CHART_STYLE}h2 .soft{font-weight:400;font-size:14px;margin-left:4px}#surroundings th,#campaigns :is(th,a){white-space:nowrap}
 [id^=runs] table{table-layout:fixed}[id^=runs] th:nth-child(1){width:126px}[id^=runs] th:nth-child(2){width:26%}
 td .rows{margin:0;gap:0 8px;grid-template-columns:72px 1fr;font-size:13px}
 td:first-child>b{white-space:nowrap;font-size:13px}td>span{font-weight:600}td p,td .legend{margin:0}
@@ -30,8 +31,15 @@ const LEGEND =
   'outage: how long writes were down. lost: acknowledged writes that no member has at the end; direct ' +
   'writes to a node are counted apart. stale: writes acknowledged by a second primary. rejoin: from the heal until the member that was hit streams again.';
 
+/** What an audit or a game day puts on top of the index of its runs. */
+interface Top {
+  aboveChart: Block;
+  belowChart: Block;
+  comparison: Comparison;
+}
+
 /** index.html and index.md of many runs, with links to their reports. What did not pass comes first, and is not folded. */
-export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Document {
+export function indexPage(found: readonly Found[], stamp: VersionStamp = {}, top?: Top): Document {
   const index = runIndex(found);
   const { verdict, rows, groups, series, gaps } = index;
   const machines = {
@@ -50,8 +58,9 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Do
     ],
     headline: headlineOf(index),
     blocks: [
-      rows.length > 0 && { cards: cards(index) },
-      listPromises(rows),
+      top ? top.aboveChart : rows.length > 0 && { cards: cards(index) },
+      (top ?? name) !== '' && { id: 'overview', title: 'What each failure cost', blocks: drawChart(rows, top?.comparison) },
+      top ? top.belowChart : listPromises(rows),
       describeSubject(results),
       listServiceChecklists(rows, (row) => linkToRun(row)),
       openRuns(index),

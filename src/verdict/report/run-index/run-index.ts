@@ -15,6 +15,8 @@ export interface FoundRun {
   result: RunResult;
   /** It passed, but a later release has retracted that. Its result is inconclusive, and its cause says why. */
   isRetracted?: boolean;
+  /** It counts although it has been repeated, as a failed run of an audit or a game day does. */
+  stands?: boolean;
 }
 
 /** The directory of a run or a campaign without a readable result. */
@@ -102,7 +104,7 @@ export function verdictOf({ isPlanted, isAsExpected, result }: Row): Verdict {
 function countedRows(runs: readonly FoundRun[]): Row[] {
   const same = new Map<string, FoundRun[]>();
   const newest = new Map<string, string>();
-  for (const run of runs.toSorted((a, b) => compare(b.result.startedAt, a.result.startedAt))) {
+  for (const run of runs.toSorted(byClaim)) {
     const { scenario, profile, replication, versions, stackFile, projectOptions, userOptions, startedAt } = run.result;
     // Each failover that `watch` saw happened once, and none takes the place of another.
     const event = profile === WATCHED ? startedAt : '';
@@ -114,6 +116,10 @@ function countedRows(runs: readonly FoundRun[]): Row[] {
   }
   const rows = [...same.values()].flatMap(([newest, ...earlier]) => (newest ? [rowOf(newest, earlier)] : []));
   return rows.sort((a, b) => compare(a.result.scenario, b.result.scenario) || compare(a.path, b.path));
+}
+
+function byClaim(a: FoundRun, b: FoundRun): number {
+  return Number(b.stands ?? false) - Number(a.stands ?? false) || compare(b.result.startedAt, a.result.startedAt);
 }
 
 function rowOf(run: FoundRun, earlier: FoundRun[]): Row {

@@ -4,9 +4,7 @@ import type { RunResult } from '../../explain/run-result.js';
 import { countChanges, formatRoutineChanges, tabulateChanges } from '../changes.js';
 import { coded, small, strong, type Block, type Row, type Section } from '../document/model.js';
 import { formatProfile, formatVersions } from '../format.js';
-
-/** The tag of the scenarios that make up the acceptance test. */
-const ACCEPTANCE = 'acceptance';
+import { ACCEPTANCE } from '../../../scenario/file/acceptance-schema.js';
 
 /** The settings that decide how long a failover takes, and what it can lose. */
 const MAIN_SETTINGS = [
@@ -45,6 +43,7 @@ export function describeSubject(results: readonly RunResult[]): Section {
   const unsupported = listDistinct(({ versions }) => describeUnsupportedPair(versions));
   const [changes] = listDistinct((result) => countChanges(result.changes, result.projectOptions !== undefined));
   const rows: Row[] = [
+    ['Measured on', listDistinct(describePlace)],
     ['Configuration', listDistinct(nameConfiguration)],
     ['Settings', formatSettings(results.filter(withCluster))],
     [
@@ -59,10 +58,15 @@ export function describeSubject(results: readonly RunResult[]): Section {
     [
       'Not covered',
       isAcceptanceTest(results) &&
-        coded('Failures without a row below, such as a frozen Patroni. `patroni-chaos audit` looks for those.'),
+        coded('Failures without a row below, such as a hanging disk (`disk-stall`), which no setting survives.'),
     ],
   ];
   return { id: 'subject', title: 'What was tested', blocks: { rows } };
+}
+
+function describePlace({ stackFile, projectOptions }: RunResult): string {
+  if (projectOptions !== undefined) return 'the real cluster';
+  return stackFile === undefined ? 'our own test cluster' : 'a copy of your cluster, in containers';
 }
 
 /** Some scenarios set a value of their own, so a setting can have several. */

@@ -180,6 +180,7 @@ export function describeEarlier({ rows }: RunIndex): string {
     const many = earlier.filter(({ result }) => result.verdict === verdict).length;
     return many === 0 ? [] : [`${count(many)} ${verdict}`];
   });
+  if (rows.some((row) => row.stands && row.earlier.length > 0)) return 'A failed run counts even if its repeat passed.';
   const verb = earlier.length === 1 ? 'does' : 'do';
   return (
     `Of several runs of a scenario with the same configuration, limits and versions, the newest counts: ${formatCount(earlier.length, 'earlier run')} ${verb} not ` +
