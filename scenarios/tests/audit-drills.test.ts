@@ -22,10 +22,10 @@ it.for([
     TURNS,
     { kind: 'no-route', text: 'clients were not served while db3 was the leader' },
   ],
-  ['allowlist-blocks-failsafe', 'trixie', 'dcs-lost', { kind: 'outage', lastsUntilHeal: true }],
+  ['allowlist-blocks-failsafe', 'trixie', 'etcd-quorum-loss', { kind: 'outage', lastsUntilHeal: true }],
   // Since Patroni 4.0, allowlist_include_members alone no longer guards POST /failsafe.
-  ['allowlist-of-members', 'bookworm', 'dcs-lost', { kind: 'outage', lastsUntilHeal: true }],
-  ['namespace-differs', 'trixie', 'host-dies', { kind: 'split-brain', misses: 'one-primary' }],
+  ['allowlist-of-members', 'bookworm', 'etcd-quorum-loss', { kind: 'outage', lastsUntilHeal: true }],
+  ['namespace-differs', 'trixie', 'leader-kill', { kind: 'split-brain', misses: 'one-primary' }],
 ] as const)('without the rules, %s is found on %s by %s', async ([name, suite, drill, harm], { signal }) => {
   const files = writeCase(mkdtempSync(join(tmpdir(), 'audit-')), name);
   const request = { ...files, suite, rtoMs: 30_000, seed: 56, startedAt: new Date().toISOString() };

@@ -18,7 +18,7 @@ it('asynchronous replication loses writes and fails the audit, and after the run
   expect(result, stderr).toMatchObject({
     findings: [
       {
-        harm: { kind: 'loss', drill: 'diverged-leader-returns' },
+        harm: { kind: 'loss', drill: 'leader-diverged' },
         cause: {
           rule: 'asynchronous',
           at: expect.stringMatching(/db1\.yml:\d+$/) as string,

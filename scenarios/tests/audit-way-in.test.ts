@@ -38,19 +38,19 @@ const outagesOf = ({ drills }: AuditResult): (number | undefined)[] =>
 
 it('passes a pair whose address leaves a dead proxy and a dead host', AUDIT, async () => {
   const files = filesWith('track_script {\n    proxy\n  }');
-  const { result } = await auditWithoutRules('way-in', files, ['--rto', '15s', '--drills', 'proxy-dies,holder-dies']);
+  const { result } = await auditWithoutRules('way-in', files, ['--rto', '15s', '--drills', 'vip-haproxy-down,vip-haproxy-kill']);
   expect(result.drills.map(({ name, state }) => `${name} ${state}`)).toEqual([
-    'holder-dies passed',
-    'proxy-dies passed',
+    'vip-haproxy-kill passed',
+    'vip-haproxy-down passed',
   ]);
   for (const outageMs of outagesOf(result)) expect(outageMs).toBeGreaterThan(300);
 });
 
 it('misses the RTO where the address stays with a dead proxy', AUDIT, async () => {
-  const options = ['--rto', '15s', '--drills', 'proxy-dies'];
+  const options = ['--rto', '15s', '--drills', 'vip-haproxy-down'];
   const { exitCode, result } = await auditWithoutRules('way-in-untracked', filesWith(''), options);
   expect([exitCode, result.objectives[0]]).toMatchObject([
     1,
-    { name: 'rto', state: 'missed', worst: { drill: 'proxy-dies', lastsUntilHeal: true } },
+    { name: 'rto', state: 'missed', worst: { drill: 'vip-haproxy-down', lastsUntilHeal: true } },
   ]);
 });

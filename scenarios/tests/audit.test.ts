@@ -68,7 +68,7 @@ describe('the sound configuration', () => {
 
     const { stdout, stderr, exitCode } = await startCli(['audit', '--resume', directory, '--json']);
     const { findings, warnings, drills, objectives } = JSON.parse(stdout) as AuditResult;
-    expect(findings, stderr).toMatchObject([{ harm: { drill: 'disk-stalls' }, others: [], isUnreachable: true }]);
+    expect(findings, stderr).toMatchObject([{ harm: { drill: 'disk-stall' }, others: [], isUnreachable: true }]);
     expect(warnings).toEqual([]);
     expect(objectives.map(({ name, state, forecast }) => [name, forecast?.state, state])).toEqual(
       ['rto', 'rpo', 'one-primary', 'integrity'].map((name) => [name, 'met', 'met']),
@@ -85,12 +85,12 @@ describe('the sound configuration', () => {
 describe('a compose project', () => {
   it('is measured as it is, with a real driver, and its fix is marked as not tried', async ({ expect }) => {
     const project = ['--compose', 'compose/examples/lab-c/docker-compose.yml', '--allow-faults'];
-    const chosen = ['--drills', 'dcs-lost,disk-stalls', '--clients', 'psycopg', '--rto', '45s'];
+    const chosen = ['--drills', 'etcd-quorum-loss,disk-stall', '--clients', 'psycopg', '--rto', '45s'];
     const { stdout, stderr, exitCode } = await startCli(['drill', ...project, ...chosen, '--out', REPORTS, '--json']);
     const { findings, drills, remedies, record } = JSON.parse(stdout) as AuditResult;
     expect(findings[0], stderr).toMatchObject({ cause: { rule: 'no-failsafe', fix: { status: 'not-tried' } } });
     expect(drills.map(({ state }) => state)).toEqual(['harm']);
-    expect(record?.leftOut.find(({ name }) => name === 'disk-stalls')?.reason).toContain('on a twin');
+    expect(record?.leftOut.find(({ name }) => name === 'disk-stall')?.reason).toContain('on a twin');
     expect(drills[0]?.measures.map(({ text }) => text)).toContainEqual(expect.stringContaining('psycopg'));
     expect(remedies).toMatchObject({ patchCommand: null, editConfig: expect.stringContaining('failsafe') as string });
     expect(exitCode).toBe(1);

@@ -10,7 +10,7 @@ import { REPORTS } from './support/cli.js';
 import { onHost, patronictl, startDrill, troubleOf, withLab } from './support/lab.js';
 
 const HOSTS = ['db1', 'db2', 'db3'];
-const FORCED = 'diverged-leader-returns';
+const FORCED = 'leader-diverged';
 const SOON = { timeout: 60_000, interval: 1000 };
 
 function sql(lab: Lab, host: string, text: string, database = 'postgres'): Promise<string> {
@@ -139,7 +139,7 @@ it('changes nothing of a cluster in use but what the plan has named', { timeout:
       ...['setting:work_mem', `scheduled-restart:${replica}`],
     ];
     const toFailOver = ['slot:by_hand', 'slot:orders_cdc', 'scheduled:switchover', 'alter-system:work_mem'];
-    const [crashed, first] = await changedBy(lab, () => gameDay(lab, `postgresql-crashes,${FORCED}`, toCrash));
+    const [crashed, first] = await changedBy(lab, () => gameDay(lab, `postmaster-kill,${FORCED}`, toCrash));
     expect
       .soft(crashed.toSorted())
       .toEqual([
@@ -151,12 +151,12 @@ it('changes nothing of a cluster in use but what the plan has named', { timeout:
       .soft(
         unnamed(
           crashed,
-          state.filter(({ drills }) => drills.includes('postgresql-crashes')),
+          state.filter(({ drills }) => drills.includes('postmaster-kill')),
         ),
       )
       .toEqual([]);
     expect.soft(unnamed(crashed, differences)).toEqual([]);
-    expect.soft(first.drills.map(({ name }) => name)).toEqual(['postgresql-crashes']);
+    expect.soft(first.drills.map(({ name }) => name)).toEqual(['postmaster-kill']);
     // Nothing of the slots that Patroni keeps, or of the table without rows.
     const lacking = state.flatMap(({ consent, lacksConsent }) => (lacksConsent ? consent : []));
     expect.soft(new Set(lacking)).toEqual(new Set([...toFailOver, 'receiver:walkeeper']));

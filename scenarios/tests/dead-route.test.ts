@@ -8,7 +8,7 @@ import { labDown, labUp, leaderOf, onHost, patronictl, sshOptions, startDrill, t
 
 const NAME = 'dead-route';
 const PORT = 5010;
-const BOTH_DRILLS = ['drill', '--drills', 'switchover,leader-stops', '--json'];
+const BOTH_DRILLS = ['drill', '--drills', 'switchover,leader-stop', '--json'];
 const POLL = { timeout: 60_000, interval: 1000 };
 
 let lab: Lab;
@@ -103,9 +103,9 @@ it('a client of that route is down no longer than the plan says', async () => {
 });
 
 it('also when Ctrl-C stops the drills under that leader', async () => {
-  const plannedMs = findPlannedMs('leader-stops');
+  const plannedMs = findPlannedMs('leader-stop');
   const readOutageMs = await watchClient();
-  const drill = startDrill(lab, ['drill', '--drills', 'leader-stops', '--json'], consent);
+  const drill = startDrill(lab, ['drill', '--drills', 'leader-stop', '--json'], consent);
   onTestFinished(() => void drill.kill('SIGKILL'));
   const askRecovery = (): Promise<string> =>
     onHost(lab, others[1] ?? '', "sudo -n -u postgres psql -Atc 'SELECT pg_is_in_recovery()'");

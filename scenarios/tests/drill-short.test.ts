@@ -8,10 +8,10 @@ import { startDrill, troubleOf, withLab } from './support/lab.js';
 
 it("a game day over SSH shows the two primaries of Debian's patroni@.service, and leaves the lab as it was", () =>
   withLab({ name: 'short', unit: 'patroni@' }, async (lab) => {
-    const { stdout, stderr, exitCode } = await startDrill(lab, ['drill', '--drills', 'patroni-killed', '--json']);
+    const { stdout, stderr, exitCode } = await startDrill(lab, ['drill', '--drills', 'patroni-kill', '--json']);
     const { drills, closing, objectives, findings, record } = JSON.parse(stdout) as AuditResult;
     expect([...drills, closing], stderr).toMatchObject([
-      { name: 'patroni-killed', state: 'harm' },
+      { name: 'patroni-kill', state: 'harm' },
       { name: 'lead-returns', state: 'passed' },
     ]);
     expect(objectives.find(({ name }) => name === 'one-primary')?.state).toBe('missed');

@@ -9,20 +9,20 @@ const statesOf = ({ drills }: AuditResult) => Object.fromEntries(drills.map(({ n
 it('names the unit that leaves Patroni down, also after Ctrl-C and --resume', async () => {
   await withLab({ name: 'no-restart', unit: 'patroni@' }, async (lab) => {
     const leader = await leaderOf(lab);
-    const first = startDrill(lab, ['drill', '--drills', 'switchover,patroni-killed', '--json']);
+    const first = startDrill(lab, ['drill', '--drills', 'switchover,patroni-kill', '--json']);
     await said(first, /^\[1\/2]/m);
     first.kill('SIGINT');
     const interrupted = await first;
     expect(interrupted.exitCode, interrupted.stderr).toBe(130);
     const before = JSON.parse(interrupted.stdout) as AuditResult;
-    expect(statesOf(before)).toEqual({ switchover: 'passed', 'patroni-killed': 'not-run' });
+    expect(statesOf(before)).toEqual({ switchover: 'passed', 'patroni-kill': 'not-run' });
 
     const directory = join(REPORTS, lab.name, 'drill', 'latest');
     const resume = ['drill', '--resume', directory, ...sshOptions(lab), '--allow-faults', lab.cluster, '--json'];
     const { stdout, stderr, exitCode } = await startCli(resume);
     expect(exitCode, stderr).toBe(1);
     const result = JSON.parse(stdout) as AuditResult;
-    expect(statesOf(result)).toEqual({ switchover: 'passed', 'patroni-killed': 'harm' });
+    expect(statesOf(result)).toEqual({ switchover: 'passed', 'patroni-kill': 'harm' });
     expect(result.findings[0]?.cause).toMatchObject({
       rule: 'unit-no-restart',
       at: expect.stringMatching(/patroni@\.service:\d+$/) as string,

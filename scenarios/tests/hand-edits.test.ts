@@ -19,7 +19,7 @@ it("announces and copies edits by hand, and runs the plan's last line as printed
   withLab({ name: 'edits' }, async (lab) => {
     const out = join(REPORTS, lab.name);
     const plan = async (): Promise<string> =>
-      (await startCli(['drill', ...sshOptions(lab), '--drills', 'leader-stops', '--out', out])).stdout.trim();
+      (await startCli(['drill', ...sshOptions(lab), '--drills', 'leader-stop', '--out', out])).stdout.trim();
     expect(await plan()).toMatch(/ --allow-faults staging$/);
 
     await Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, `sudo -n sh -ec ${shellQuoted(EDIT)}`)));

@@ -94,7 +94,7 @@ it('names an unnamed proxy, and measures a list of hosts as libpq does while com
   const loop = `while sleep 1; do ${write} >/dev/null 2>&1 && date +%s%3N; done > /tmp/acknowledged 2>/dev/null &`;
   await execute(docker, proxy.id, ['sh', '-c', loop, password]);
 
-  const drill = ['drill', '--drills', 'patroni-killed', '--rto', '20s', '--json'];
+  const drill = ['drill', '--drills', 'patroni-kill', '--rto', '20s', '--json'];
   const { stdout, stderr } = await startDrill(lab, drill);
   const times = (await execute(docker, proxy.id, ['cat', '/tmp/acknowledged'])).trim().split('\n').map(Number);
   const downMs = Math.max(...times.slice(1).map((ms, index) => ms - (times[index] ?? ms)));

@@ -93,13 +93,13 @@ it('goes on through another host where this machine has only ssh, and the holder
 });
 
 it('drills the proxy at the virtual IP, and then its host', DRILL, async () => {
-  const options = ['--via', via, '--rto', '60s', '--drills', 'proxy-dies,holder-dies', '--json'];
+  const options = ['--via', via, '--rto', '60s', '--drills', 'vip-haproxy-down,vip-haproxy-kill', '--json'];
   const { stdout, stderr } = await startDrill(lab, ['drill', ...options]);
   const { drills } = JSON.parse(stdout) as AuditResult;
   expect(
     drills.map(({ name, state }) => `${name} ${state}`),
     stderr,
-  ).toEqual(['proxy-dies passed', 'holder-dies passed']);
+  ).toEqual(['vip-haproxy-down passed', 'vip-haproxy-kill passed']);
   for (const { run } of drills) {
     const path = join(REPORTS, lab.name, 'drill', 'latest', run ?? '', 'run.json');
     const { virtualIps, timings } = JSON.parse(readFileSync(path, 'utf8')) as RunResult;

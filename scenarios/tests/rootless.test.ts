@@ -155,8 +155,8 @@ describe.for(['docker', 'podman'] as const)('rootless %s', (engine) => {
       '--haproxy',
       'haproxy.cfg',
     ];
-    const { drills } = await json<AuditResult>('audit', ...files, '--drills', 'host-dies', '--workers', '1');
-    expect(drills).toMatchObject([{ name: 'host-dies', state: 'passed' }]);
+    const { drills } = await json<AuditResult>('audit', ...files, '--drills', 'leader-kill', '--workers', '1');
+    expect(drills).toMatchObject([{ name: 'leader-kill', state: 'passed' }]);
   });
 
   it('the lab offers only the way in that works, and a run takes it', async () => {

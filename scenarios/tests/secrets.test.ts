@@ -76,7 +76,7 @@ it('no output of import, run, watch or drill has a secret of the cluster, and th
     expect.soft(await leaderOf(lab)).not.toBe(leader);
     await Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, 'sudo -n -u postgres touch /tmp/has-fenced')));
     await keepOutput('plan', startDrill(lab, ['drill', '--dry-run'], CONSENT));
-    const drill = await keepOutput('drill', startDrill(lab, ['drill', '--drills', 'leader-stops', '--json'], CONSENT));
+    const drill = await keepOutput('drill', startDrill(lab, ['drill', '--drills', 'leader-stop', '--json'], CONSENT));
 
     const files = readFiles(OUT);
     expect.soft(findSecrets(files, passwords)).toEqual([]);

@@ -47,7 +47,7 @@ async function runPlannedGameDay(lab: Lab): Promise<AuditResult> {
   const result = JSON.parse(stdout) as AuditResult;
   const { drills } = JSON.parse(planned.stdout) as ShownPlan;
   // Without a watchdog, nothing ends the PostgreSQL of a Patroni that hangs.
-  const expected = drills.map(({ name }) => [name, name === 'patroni-frozen' ? 'harm' : 'passed']);
+  const expected = drills.map(({ name }) => [name, name === 'patroni-freeze' ? 'harm' : 'passed']);
   expect.soft(result.drills.map(({ name, state }) => [name, state])).toEqual(expected);
   expect
     .soft(result.objectives.filter(({ state }) => state !== 'met'))
@@ -87,7 +87,7 @@ it(
     expect.soft(statesOf(twin)).toEqual(statesOf(real));
     expect.soft(JSON.stringify(real)).toContain('The host gave up any virtual IP');
 
-    expect.soft(listPlacements(twin.drills)).toContain('holder-dies virtualIp same-host');
+    expect.soft(listPlacements(twin.drills)).toContain('vip-haproxy-kill virtualIp same-host');
     expect.soft(twin.drills.filter(({ placement }) => placement?.roles.some(isMisplaced))).toEqual([]);
     expect.soft(listPlacements(placed)).toEqual(listPlacements(twin.drills));
 

@@ -59,7 +59,7 @@ it.each([
     /does not start: flag provided but not defined: -electon-timeout$/,
   ],
 ])('a twin fails for a mistake in the files of etcd, at its line: %s', async (name, etcd, line, words) => {
-  const { exitCode, result } = await audit(name, etcd, 'dcs-member-lost');
+  const { exitCode, result } = await audit(name, etcd, 'etcd-leader-loss');
   expect(result.findings.map(({ at, harm }) => [at, harm.text])).toEqual([
     [expect.stringMatching(line), expect.stringMatching(words)],
   ]);
@@ -67,7 +67,7 @@ it.each([
 });
 
 it('the sound control passes its drill', async () => {
-  const { result } = await audit('sound', withLine('enable-grpc-gateway: true'), 'dcs-member-lost');
+  const { result } = await audit('sound', withLine('enable-grpc-gateway: true'), 'etcd-leader-loss');
   expect(result.drills).toMatchObject([{ state: 'passed' }]);
   expect(result.findings).toEqual([]);
 });
@@ -79,7 +79,7 @@ it('a twin on API 2 fails over, with each Patroni at the loopback of its host', 
     replace('192.0.2.2', '192.0.2.1'),
   );
   const etcd = (n: number): string => unit(withLine('enable-v2: true\nenable-grpc-gateway: false')(n));
-  const { result, directory } = await audit('api-2', etcd, 'host-dies', change);
+  const { result, directory } = await audit('api-2', etcd, 'leader-kill', change);
   expect(result.drills).toMatchObject([{ state: 'passed' }]);
   const history = readFileSync(join(directory, result.drills[0]?.run ?? '', 'history.ndjson'), 'utf8');
   const keys = history.split('\n').filter((line) => line.includes('"kind":"leader-key"'));
@@ -106,7 +106,7 @@ it("a twin with Autobase's TLS passes its drill, and names a variable that etcd 
     'etcd3:\n  protocol: https\n  cacert: /t/ca.crt\n  cert: /t/s.crt\n  key: /t/s.key\n',
   );
   const etcd = (n: number): string => variables(withLine(lines)(n)).replaceAll('http:', 'https:');
-  const { result } = await audit('tls', etcd, 'dcs-member-lost', change);
+  const { result } = await audit('tls', etcd, 'etcd-leader-loss', change);
   expect(result.drills).toMatchObject([{ state: 'passed' }]);
   expect(result.findings.map(({ at, harm }) => [at, harm.logLine])).toEqual([
     [expect.stringMatching(/etcd1:9$/), 'unrecognized environment variable: ETCD_SNAPSHOT_CUONT=5000'],

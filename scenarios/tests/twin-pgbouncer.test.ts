@@ -74,7 +74,7 @@ function audit(name: string, pgbouncer: string, change: Change) {
     '--haproxy haproxy.cfg': sample('haproxy.cfg'),
     '--pgbouncer pgbouncer.ini': pgbouncer,
   };
-  return auditWithoutRules(`pgbouncer-${name}`, files, ['--rto', '60s', '--drills', 'host-dies']);
+  return auditWithoutRules(`pgbouncer-${name}`, files, ['--rto', '60s', '--drills', 'leader-kill']);
 }
 
 it('a PgBouncer with a socket, auth_query and TLS carries the load over a failover', async () => {

@@ -120,7 +120,7 @@ describe('a running cluster', () => {
     await hold(55);
     const { leader } = await roles();
 
-    const day = startDrill(lab, ['drill', '--drills', 'switchover,leader-stops', '--json']);
+    const day = startDrill(lab, ['drill', '--drills', 'switchover,leader-stop', '--json']);
     await Promise.race([day, expect.poll(async () => (await roles()).leader, PATIENTLY).not.toBe(leader)]);
     await hold(11);
     const stopped = await day;

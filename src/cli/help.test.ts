@@ -88,7 +88,7 @@ it('a scenario may follow the settings of --set', () => {
 
 it.each(['audit', 'drill'])('%s --help-all lists each drill with its scenario', (name) => {
   const help = printWholeHelp(name).all;
-  expect(help).toMatch(/^ {2}host-dies +leader-kill$/m);
+  expect(help).toMatch(/^ {2}leader-kill +leader-kill$/m);
   expect(help).toMatch(/^ {2}short-cut +\(none\)$/m);
 });
 

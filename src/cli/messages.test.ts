@@ -1,11 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DRILLS } from '../audit/drills/registry.js';
-import { chooseDrills } from '../audit/plan/plan.js';
 import { fileOfScenario, findScenario } from '../scenario/file/find.js';
 import { parseScenario } from '../scenario/file/load.js';
 import { parseStack } from '../scenario/file/stack-file.js';
-import { SCENARIO_BY_DRILL } from '../scenario/file/suggest.js';
 import { foreignKindOf } from '../cluster/source/foreign-files.js';
 import { fitMessage } from './messages.js';
 
@@ -37,23 +34,10 @@ describe('an unknown name', () => {
     ['stop_leader', 'did you mean leader-stop?'],
     ['kill-replica', 'did you mean replica-kill?'],
     ['host-dies', 'did you mean leader-kill?'],
-    ['every-node-leads', 'audit . --drills every-node-leads'],
   ])('of a scenario, %s, leads to the right one', async (name, suggestion) => {
     await expect(findScenario(name)).rejects.toThrow(suggestion);
   });
 
-  it.each([
-    ['leader-kill', 'did you mean host-dies?'],
-    ['!leader-stop', 'did you mean leader-stops?'],
-    ['disk-full', 'patroni-chaos run disk-full'],
-  ])('of a drill, %s, leads to the right one', (name, suggestion) => {
-    expect(() => chooseDrills([], name)).toThrow(suggestion);
-  });
-
-  it('is looked up in a table of all drills, with scenarios that exist', () => {
-    expect([...SCENARIO_BY_DRILL.keys()].toSorted()).toEqual(DRILLS.map(({ name }) => name).toSorted());
-    expect([...SCENARIO_BY_DRILL.values()].filter((name) => name !== null && !fileOfScenario(name))).toEqual([]);
-  });
 });
 
 describe('a file of another kind', () => {

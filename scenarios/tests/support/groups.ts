@@ -33,7 +33,7 @@ export const GROUPS: Readonly<Record<string, Group>> = {
     files: ['runbook', 'runbook-compose', 'runbook-drift'],
   },
   drills: {
-    code: ['src/audit/game-day/', 'src/audit/drills/', 'src/cluster/state/', 'src/run/state/'],
+    code: ['src/audit/game-day/', 'src/rules/question/fit-failure.ts', 'src/cluster/state/', 'src/run/state/'],
     files: ['drill', 'hand-edits', 'warnings'],
   },
   campaigns: {

@@ -24,7 +24,7 @@ const plan = await planAudit(await readInput(writeCluster(mkdtempSync(join(tmpdi
 
 function drillsWith(logLine?: string) {
   const measures = [{ ...occurred('stuck', true, 'stays out', 'db1 did not follow db2'), isHarm: true, logLine }];
-  return [{ name: 'every-node-leads' as const, title: '', state: 'harm' as const, run: 'run', measures }];
+  return [{ name: 'every-node-leads' as const, title: '', situations: ['each-node-leads'] as const, state: 'harm' as const, run: 'run', measures }];
 }
 
 const findingsOf = (logLine?: string) => conclude(plan, drillsWith(logLine), new Map()).findings;
@@ -72,7 +72,7 @@ describe('a cause can produce its harm:', async () => {
     const text = 'patroni3 has formed a cluster of its own, and is a primary beside patroni1';
     const problems = [{ node: 'patroni3', text, setting: 'nodes.patroni3.cluster' }];
     expect(
-      await concluded(eight, 'host-dies', { noCluster: { primaries: ['patroni1', 'patroni3'], problems } }),
+      await concluded(eight, 'leader-kill', { noCluster: { primaries: ['patroni1', 'patroni3'], problems } }),
     ).toEqual({
       said: [],
       causes: ['two-clusters'],
@@ -84,7 +84,7 @@ describe('a cause can produce its harm:', async () => {
     const causeOf = async (sign: 'speaks-http' | 'write-dead-end') => {
       const problems = [{ node: 'haproxy', text: 'it is broken', setting: 'haproxy:3', sign }];
       const flawed = await planWith(CASES['haproxy-checks-wrong-port'].change, CASES['haproxy-mode-http'].change);
-      return (await concluded(flawed, 'host-dies', { noCluster: { primaries: [], problems } })).causes;
+      return (await concluded(flawed, 'leader-kill', { noCluster: { primaries: [], problems } })).causes;
     };
     expect([await causeOf('speaks-http'), await causeOf('write-dead-end')]).toEqual([
       ['proxy-mode'],
@@ -93,7 +93,7 @@ describe('a cause can produce its harm:', async () => {
   });
 
   it('none of them duplicates a row', async () => {
-    expect((await concluded(eight, 'host-dies', { checks: { 'duplicated-writes': 'fail' } })).causes).toEqual([
+    expect((await concluded(eight, 'leader-kill', { checks: { 'duplicated-writes': 'fail' } })).causes).toEqual([
       undefined,
     ]);
   });
@@ -101,8 +101,8 @@ describe('a cause can produce its harm:', async () => {
   it('a refused rewind does not prevent a failover, but a pause does', async () => {
     const endless = { downMs: 60_000, untilHeal: true, moves: false };
     const { change: rewind } = CASES['hba-lacks-rewind'];
-    expect((await concluded(await planWith(rewind), 'host-dies', endless)).causes).toEqual([undefined]);
-    expect((await concluded(await planWith(rewind, CASES.paused.change), 'host-dies', endless)).causes).toEqual([
+    expect((await concluded(await planWith(rewind), 'leader-kill', endless)).causes).toEqual([undefined]);
+    expect((await concluded(await planWith(rewind, CASES.paused.change), 'leader-kill', endless)).causes).toEqual([
       'pause',
     ]);
   });
@@ -114,17 +114,17 @@ describe('a cause can produce its harm:', async () => {
     const work = [{ kind: 'crash-recovery' as const, node: 'patroni1', fromMs: 7000, ms, bytes: 1 }];
     const data = { databaseBytes: 1, walBytesPerSecond: 1, walToReplayBytes: 1, maxWalSize: '1GB', work };
     const waiting = await planWith(drop('primary_start_timeout'));
-    expect((await concluded(waiting, 'postgresql-crashes', { downMs: 60_000, other: { data } })).causes).toEqual([
+    expect((await concluded(waiting, 'postmaster-kill', { downMs: 60_000, other: { data } })).causes).toEqual([
       rule,
     ]);
   });
 
   it('the timers explain no outage beyond their bound', async () => {
     const sound = await planWith();
-    expect(await concluded(sound, 'host-dies', { downMs: 120_000 })).toMatchObject({
+    expect(await concluded(sound, 'leader-kill', { downMs: 120_000 })).toMatchObject({
       causes: [undefined],
       said: [
-        ['The run', expect.stringMatching(/^Writes were down for 2 min 00 s, but the scenario expects at most 45/)],
+        ['The run', expect.stringMatching(/^Writes were down for 2 min 00 s, but .*45/)],
       ],
     });
   });
@@ -163,7 +163,7 @@ it.for([
   'counts an outage to the cause of a stuck node only for lack of a standby (%s)',
   async ([lacks, expected]) => {
     const files = writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), CASES['rewind-without-hints']);
-    const flawed = await planAudit(await readInput(files), {}, 'diverged-leader-returns');
+    const flawed = await planAudit(await readInput(files), {}, 'leader-diverged');
     const shown = { isDownForGood: true, downMs: 230_000, staysOut: true };
     const rejoin = {
       node: 'patroni1',

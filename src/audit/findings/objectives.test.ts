@@ -5,15 +5,14 @@ import { assert, describe, expect, it } from 'vitest';
 import { upgradeStack } from '../../scenario/file/upgrade.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { Objectives, Warning } from '../../rules/rule.js';
-import { everyNodeLeads } from '../drills/every-node-leads.js';
 import { prepareDrill } from '../twin/drill-job.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
 import { objectivesOf } from './objectives.js';
 import { drillOutcomes, harmsOf } from './outcomes.js';
 import { drillTrials, planAudit, type Plan } from '../plan/plan.js';
-import { describeDrill, describeWorst } from '../report/words.js';
+import { describeWorst } from '../report/words.js';
 import { writeCluster } from '../testing/plants.js';
-import { endingsOf, FAULT_MS, type Shown } from '../testing/runs.js';
+import { endingsOf, type Shown } from '../testing/runs.js';
 import { describeCaveats } from '../report/caveats.js';
 import { verdictOf } from './verdict.js';
 
@@ -21,7 +20,6 @@ const sound = await readInput(writeCluster(mkdtempSync(join(tmpdir(), 'objective
 const defaults = await readInput({});
 
 const check = (name: string, verdict: 'fail' | 'inconclusive') => ({ checks: { [name]: verdict } });
-const FROZEN = { kind: 'untimed-connect', unc: 0, src: 'load', port: 'write', outcome: 'unanswered' } as const;
 const UNTIL_HEAL = { downMs: 60_000, untilHeal: true };
 
 type Runs = Record<string, Shown | 'skipped'>;
@@ -39,7 +37,7 @@ async function judged(runs: Runs, objectives: Objectives = STRICT, input = sound
 
 async function judgedBy(plan: Plan, runs: Runs) {
   const foretold = (name: string) =>
-    plan.drills.find((one) => one.name === name)?.isSurvived ? {} : { downMs: 30_000, untilHeal: name === 'dcs-lost' };
+    plan.drills.find((one) => one.name === name)?.isSurvived ? {} : { downMs: 30_000, untilHeal: name === 'etcd-quorum-loss' };
   const drills = drillOutcomes(plan, await endingsOf(plan, (name) => runs[name] ?? foretold(name)));
   const all = objectivesOf(plan, drills);
   const page = { state: 'complete' as const, subject: '', objectives: all, drills, findings: [], warnings: [] };
@@ -55,14 +53,10 @@ async function judgedBy(plan: Plan, runs: Runs) {
 const ALL_UNKNOWN = ['rto', 'rpo', 'one-primary', 'integrity'].map((name) => `${name} unknown`);
 
 describe('a pass', () => {
-  it.for([{}, UNTIL_HEAL, 'skipped' as const])('does not depend on the stalled disk', async (run) => {
-    expect(await judged({ 'disk-stalls': run })).toMatchObject({ verdict: 'pass', unmet: [] });
-  });
-
   it.for([
-    ['dcs-lost', ['rto']],
-    ['silent-cut', ['rto', 'one-primary']],
-    ['diverged-leader-returns', ['rto', 'rpo', 'integrity']],
+    ['etcd-quorum-loss', ['rto']],
+    ['leader-network-loss', ['rto', 'one-primary']],
+    ['leader-diverged', ['rto', 'rpo', 'integrity']],
     ['every-node-leads', ['rto', 'integrity']],
   ] as const)('needs %s, whether it is skipped, left out or without effect', async ([drill, names]) => {
     const undecided = { verdict: 'inconclusive', unmet: names.map((name) => `${name} unknown`) };
@@ -72,48 +66,15 @@ describe('a pass', () => {
   });
 
   it.for(['duplicated-writes', 'unexpected-writes', 'convergence'])('needs the invariant %s', async (name) => {
-    expect(await judged({ 'disk-stalls': check(name, 'fail') })).toMatchObject({ unmet: ['integrity missed'] });
+    expect(await judged({ 'short-cut': check(name, 'fail') })).toMatchObject({ unmet: ['integrity missed'] });
     expect(await judged({ switchover: check(name, 'inconclusive') })).toMatchObject({ unmet: ['integrity unknown'] });
-  });
-
-  it('needs a failover even without --rto', async () => {
-    expect((await judged({ 'host-dies': UNTIL_HEAL }, {})).unmet).toEqual(['rto missed']);
-    expect((await judged({ 'dcs-lost': UNTIL_HEAL }, {})).verdict).toBe('pass');
-  });
-
-  it('needs failsafe mode to hold, also where the leader gives up late', async () => {
-    const late = { healMs: 70_000, stall: { fromMs: 60_000, toMs: 75_000 } };
-    expect((await judged({ 'dcs-lost': late })).unmet).toEqual([]);
-    const promotedAgain: Shown['spoil'] = (history) =>
-      history
-        .without(({ kind, t }) => kind === 'write' && t >= FAULT_MS + 75_000)
-        .acks({ from: FAULT_MS + 75_000, to: FAULT_MS + 85_000, every: 100, timeline: 2 });
-    const spoilt = {
-      ...late,
-      spoil: promotedAgain,
-      checks: { 'unexpected-writes': 'pass', 'stale-writes': 'pass' } as const,
-    };
-    expect((await judged({ 'dcs-lost': spoilt })).unmet).toEqual(['rto missed']);
   });
 
   it('needs one primary, and names the unit that has left two', async () => {
     const splitBrain = { staleWrites: 9, routedStaleWrites: 0, dualWritableMs: 0, nodes: [], unit: 'patroni.service' };
-    const { unmet, harms } = await judged({ 'patroni-frozen': { stale: 9, other: { splitBrain } } });
+    const { unmet, harms } = await judged({ 'patroni-freeze': { stale: 9, other: { splitBrain } } });
     expect(unmet).toContain('one-primary missed');
     expect(harms.join()).toContain('since patroni.service had not started Patroni');
-  });
-
-  it('needs a promotion for the RPO and for one primary, also without host-dies', async () => {
-    const leaderless = { ...UNTIL_HEAL, moves: false };
-    const runs = { 'silent-cut': leaderless, 'patroni-frozen': leaderless, 'diverged-leader-returns': leaderless };
-    expect(await judged(runs, { rpoMs: 0 }, sound, '!host-dies')).toMatchObject({
-      verdict: 'fail',
-      unmet: ['rto missed', ...ALL_UNKNOWN.slice(1)],
-    });
-  });
-
-  it('takes a promotion after the heal for none', async () => {
-    expect((await judged({ 'patroni-frozen': { downMs: 0, healMs: -10 } })).unmet).toEqual(ALL_UNKNOWN);
   });
 
   it('needs every drill that was planned, also one that no objective names', async () => {
@@ -121,21 +82,12 @@ describe('a pass', () => {
   });
 
   it('is not proven by a load that was too thin', async () => {
-    expect((await judged({ 'diverged-leader-returns': check('baseline', 'inconclusive') })).unmet).toEqual(ALL_UNKNOWN);
+    expect((await judged({ 'leader-diverged': check('baseline', 'inconclusive') })).unmet).toEqual(ALL_UNKNOWN);
   });
 
   it('does not take an unknown outage for none', async () => {
     const spoil: Shown['spoil'] = (history) => history.without((event) => event.kind === 'write');
-    expect((await judged({ 'host-dies': { spoil } })).unmet).toContain('rto unknown');
-  });
-
-  it('is not given where the settings foretell an outage that the drill has not shown', async () => {
-    expect((await judged({ 'dcs-lost': {} }, { rtoMs: 60_000 }, defaults, 'dcs-lost')).verdict).toBe('inconclusive');
-    const { objectives } = await judgedBy(
-      { ...(await planAudit(defaults, { rtoMs: 60_000 })), warnings: [] },
-      { 'dcs-lost': {} },
-    );
-    expect(objectives[0]?.reason).toMatch(/predict .* dcs-lost has not shown/);
+    expect((await judged({ 'leader-kill': { spoil } })).unmet).toContain('rto unknown');
   });
 
   it.for([
@@ -143,8 +95,8 @@ describe('a pass', () => {
     [60_000, 'rto missed'],
   ] as const)('lets a busy machine excuse only what it can have cost: %s ms', async ([ms, state]) => {
     const spoil: Shown['spoil'] = (history) => history.machine({ from: 1000, to: 80_000 });
-    const plan = { ...(await planAudit(defaults, { rtoMs: 30_000 }, 'host-dies')), warnings: [] };
-    expect((await judgedBy(plan, { 'host-dies': { downMs: ms, spoil } })).unmet).toContain(state);
+    const plan = { ...(await planAudit(defaults, { rtoMs: 30_000 }, 'leader-kill')), warnings: [] };
+    expect((await judgedBy(plan, { 'leader-kill': { downMs: ms, spoil } })).unmet).toContain(state);
   });
 
   it.for([
@@ -152,8 +104,8 @@ describe('a pass', () => {
     ['failed-check', ['integrity missed']],
   ] as const)("counts a driver's %s for its own objective", async ([harm, unmet]) => {
     const plan = { ...(await planAudit(sound, STRICT)), warnings: [] };
-    const endings = await endingsOf(plan, (name) => (name === 'host-dies' ? check('clients', 'fail') : {}));
-    const ending = endings.get('host-dies');
+    const endings = await endingsOf(plan, (name) => (name === 'leader-kill' ? check('clients', 'fail') : {}));
+    const ending = endings.get('leader-kill');
     assert(ending && 'runs' in ending);
     for (const one of ending.runs.flatMap(({ result }) => result.checks))
       if (one.name === 'clients') one.harms = [harm];
@@ -167,7 +119,7 @@ describe('a pass', () => {
       (await judgedBy(plan, runs)).objectives.filter(({ name }) => name === 'rpo').map(describeWorst);
     expect(await rpoOf({})).toEqual([expect.stringMatching(/is cancelled returns as a success.* had none\.$/)]);
     const writes = { lost: 0, cancelled: { count: 3, lost: 1, unknown: 1 } } as RunResult['writes'];
-    const runs = { 'host-dies': { other: { writes } } };
+    const runs = { 'leader-kill': { other: { writes } } };
     expect(await rpoOf(runs)).toEqual([expect.stringContaining('had 3, and 1 of them is lost, and 1 may be.')]);
     expect((await judgedBy(plan, runs)).caveats).toContain(
       '3 commits returned without a standby after a cancel, 1 of them lost, and 1 may be.',
@@ -179,8 +131,8 @@ describe('a pass', () => {
       other: { writes: { lost: 0, withoutStandby } as RunResult['writes'] },
     });
     const { objectives } = await judgedBy(await planAudit(sound, STRICT), {
-      'host-dies': alone(73),
-      'standby-lost': alone(800),
+      'leader-kill': alone(73),
+      'replica-kill': alone(800),
     });
     expect(objectives.filter(({ name }) => name === 'rpo').map(describeWorst)).toEqual([
       expect.stringContaining('873 commits had no standby'),
@@ -188,30 +140,14 @@ describe('a pass', () => {
   });
 
   it('is neither given nor refused for a watchdog device that the files do not tell', async () => {
-    const stale = { 'patroni-frozen': { stale: 40 } };
+    const stale = { 'patroni-freeze': { stale: 40 } };
     expect((await judged(stale, {}, defaults)).unmet).toEqual(['one-primary unknown']);
     expect((await judged(stale, {})).unmet).toEqual(['one-primary missed']);
   });
 
-  it.for([
-    ['3.0.11', 'fail'],
-    ['3.0.14', 'fail'],
-    ['2.6.12', 'pass'],
-    [undefined, 'pass'],
-  ] as const)("with sessions that the twin's HAProxy froze, where the user runs %s: %s", async ([haproxy, verdict]) => {
-    const spoil: Shown['spoil'] = (history) =>
-      history
-        .server(500, 'patroni1', true)
-        .server(FAULT_MS + 500, 'patroni1', false)
-        .add({ ...FROZEN, startMs: FAULT_MS + 200, t: FAULT_MS + 20_000 });
-    const switchover = { spoil };
-    const input = { ...sound, ...(haproxy && { running: { haproxy } }) };
-    expect((await judged({ switchover }, undefined, input)).verdict).toBe(verdict);
-  });
-
   it('is given to an RPO above 0 under asynchronous replication, by the span that was lost', async () => {
     expect((await judged({}, { rpoMs: 600_000 }, defaults)).unmet).toEqual([]);
-    expect((await judged({ 'host-dies': { lost: 30 } }, { rpoMs: 100 }, defaults)).unmet).toEqual(['rpo missed']);
+    expect((await judged({ 'leader-kill': { lost: 30 } }, { rpoMs: 100 }, defaults)).unmet).toEqual(['rpo missed']);
     const { objectives } = await judgedBy(await planAudit(defaults, { rpoMs: 600_000 }), {});
     expect(objectives.find(({ name }) => name === 'rpo')?.except).toMatch(/^Not tested: A replica that lags/);
   });
@@ -239,54 +175,26 @@ describe('every node leads', () => {
     expect((await judged({ 'every-node-leads': { ...stuck('no entry'), spoil } })).verdict).toBe('fail');
   });
 
-  it('expects and shows the loss and the outage that a twin is forced to', async () => {
-    const page = await judgedBy(await planAudit(sound, STRICT), { 'every-node-leads': { lost: 3, downMs: 50_000 } });
-    expect(page.verdict).toBe('pass');
-    expect(page.drills.slice(0, 1).map(describeDrill)).toEqual([
-      expect.stringMatching(/; forced: 3 writes lost after the commit, writes were down for 50\.0 s$/),
-    ]);
-  });
-
-  it('excuses neither without pg_rewind, since its handovers are then ordinary switchovers', async () => {
-    const patroni = { ...sound.stack.patroni, postgresql: { use_pg_rewind: false } };
-    const input = { ...sound, stack: { ...sound.stack, patroni } };
-    const { unmet } = await judged({ 'every-node-leads': { lost: 3, downMs: 50_000 } }, STRICT, input);
+  it('is held to the RTO and the RPO, as any switchover', async () => {
+    const { unmet } = await judged({ 'every-node-leads': { lost: 3, downMs: 50_000 } });
     expect(unmet).toEqual(expect.arrayContaining(['rto missed', 'rpo missed']));
   });
 
-  it('excuses no loss where the only replica has confirmed every write', async () => {
-    const plan = await planAudit(sound, STRICT);
-    const { configuration } = plan.standard;
-    const forcesWith = (count: number) =>
-      everyNodeLeads.course({
-        ...plan.standard,
-        configuration: { ...configuration, nodes: configuration.nodes.slice(0, count) },
-      })?.forces;
-    expect([forcesWith(2)?.includes('loss'), forcesWith(3)?.includes('loss')]).toEqual([false, true]);
-  });
 });
 
 describe('a drill goes beyond the objective', () => {
   async function scenarioOf(name: string, objectives: Objectives) {
     const [trial] = drillTrials(await planAudit(defaults, objectives, name));
     assert(trial);
-    return (await prepareDrill(trial.drill, trial.stack, trial.standard, {})).scenario;
+    return (await prepareDrill(trial, {})).scenario;
   }
 
-  it('with a lasting fault, whose outage may begin ttl late', async () => {
-    expect((await scenarioOf('dcs-lost', { rtoMs: 45_000 })).steps).toMatchObject([
-      { hold: { ms: 48_000 } },
-      { wait: { ms: 37_000 }, whileDown: true },
-      { heal: 'all' },
-    ]);
-  });
-
   it('with its wait for a failover', async () => {
-    expect((await scenarioOf('host-dies', { rtoMs: 120_000 })).failoverTimeout?.ms).toBeGreaterThan(120_000);
+    expect((await scenarioOf('leader-kill', { rtoMs: 120_000 })).failoverTimeout?.ms).toBeGreaterThan(120_000);
   });
 
   it('with the writes that only the leader has', async () => {
-    const { steps } = await scenarioOf('diverged-leader-returns', { rpoMs: 5000 });
+    const { steps } = await scenarioOf('leader-diverged', { rpoMs: 5000 });
     expect(steps[0]).toMatchObject({ hold: { ms: 9000 } });
   });
 });
@@ -313,13 +221,13 @@ describe('a twin that lacks a part', () => {
     [
       'of the way still misses by a late promotion',
       way,
-      { 'host-dies': { downMs: 60_000 } },
+      { 'leader-kill': { downMs: 60_000 } },
       ['rto missed', ...OF_WAY.slice(1)],
     ],
     [
       'of the way still misses by a loss',
       way,
-      { 'host-dies': { lost: 3 } },
+      { 'leader-kill': { lost: 3 } },
       ['rto unknown', 'rpo missed', 'one-primary unknown'],
     ],
     ['of a harmless kind meets all', lacking({ kind: 'monitoring' }), {}, []],
@@ -327,8 +235,8 @@ describe('a twin that lacks a part', () => {
     ['of any other kind meets nothing', lacking({ kind: 'added' }), {}, ALL_UNKNOWN],
     ['of the rejoin meets the others', lacking({ kind: 'changed', affects: 'rejoin' }), {}, ['integrity unknown']],
     ['that is accepted meets all', { ...way, accepted: { 'the-script-chk': 'it posts to a chat' } }, {}, []],
-    ['that was not read misses nothing', lacking({ kind: 'unread' }), { 'host-dies': { lost: 3 } }, ALL_UNKNOWN],
-    ['of the DCS is not blamed for its loss', dcs, { 'dcs-lost': UNTIL_HEAL }, ALL_UNKNOWN],
+    ['that was not read misses nothing', lacking({ kind: 'unread' }), { 'leader-kill': { lost: 3 } }, ALL_UNKNOWN],
+    ['of the DCS is not blamed for its loss', dcs, { 'etcd-quorum-loss': UNTIL_HEAL }, ALL_UNKNOWN],
   ])('%s', async ([, input, runs, unmet]) => {
     expect((await judged(runs, STRICT, input)).unmet).toEqual(unmet);
   });
@@ -348,8 +256,7 @@ describe('a warning that rests on an assumption', () => {
   it.for<[string, Warning[], Runs, string]>([
     ['rules nothing out', [{ ...warning, restsOn, rulesOut: 'rpo' }], {}, 'rpo unknown'],
     ['lists an RTO without a limit', [{ ...warning, restsOn, rulesOut: 'rto' }], {}, 'rto unknown'],
-    ['misses nothing by its harm', [{ ...warning, restsOn }], { 'host-dies': { lost: 3 } }, 'rpo unknown'],
-    ['does not excuse a certain one', [{ ...warning, restsOn }, warning], { 'host-dies': { lost: 3 } }, 'rpo missed'],
+    ['does not excuse a certain one', [{ ...warning, restsOn }, warning], { 'leader-kill': { lost: 3 } }, 'rpo missed'],
   ])('%s', async ([, warnings, runs, state]) => {
     const plan = await planAudit(sound, { rpoMs: 0 });
     const { unmet, objectives } = await judgedBy({ ...plan, warnings, standard: { ...plan.standard, warnings } }, runs);

@@ -12,6 +12,7 @@ import type { DrillOutcome, Measure, ObjectiveOutcome } from '../result.js';
 import { findUntested, isOpenWithoutDrills, leavesOpen } from '../../rules/weigh/untested.js';
 import type { Situation, Warning } from '../../rules/rule.js';
 import { LAGGING_REPLICA } from '../../verdict/explain/not-tested.js';
+import { sentence } from '../../core/words.js';
 
 /** Without a limit, the RTO is listed only where an outage without an end misses it, or may have. */
 function isListed({ name, limit, state, doubtedBy, alternatives }: ObjectiveOutcome): boolean {
@@ -188,6 +189,8 @@ function missingDrills(objective: ObjectiveName, plan: Plan, outcomes: readonly 
   if (missing.length === 0) return undefined;
   if (outcomes.every(({ run, runs = [] }) => run === null && runs.length === 0)) return 'No drill has run.';
   const names = missing.map(({ name }) => name);
+  const doubt = open[0]?.measures.find((one) => one.doubt && HARMS_OF[objective].includes(one.kind))?.doubt;
+  if (doubt !== undefined && names.length === 1) return `No result of ${names.join()}. ${sentence(doubt)}`;
   return `No result of ${names.length > 4 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more drills` : names.join(', ')}.`;
 }
 

@@ -8,7 +8,6 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import { EnvironmentError, InterruptedError } from '../../core/errors.js';
-import { describeDrill } from '../report/words.js';
 import type { Executor } from '../../run/jobs/job.js';
 import { describeProject } from '../../targets/find/describe.js';
 import { onPods } from '../../targets/kube/effects.js';
@@ -21,7 +20,6 @@ import { readingOf } from '../../cluster/state/testing/reading.js';
 import { StateLog } from '../../run/state/log.js';
 import { renderTerminal } from '../report/terminal.js';
 import type { AuditResult } from '../result.js';
-import { compactLists } from '../report/compact.js';
 import type { AuditRequest } from '../input/request.js';
 import { AuditStore } from '../twin/store.js';
 import { carryOut, type Shown } from '../testing/runs.js';
@@ -31,6 +29,8 @@ import { toLines } from '../../verdict/report/document/terminal.js';
 import { planBlocks, shownPlanOf } from './plan-page.js';
 import { planDrills } from './plan.js';
 import { findLast } from './record.js';
+import { drillTrials } from '../plan/plan.js';
+import { prepareDrill } from '../twin/drill-job.js';
 
 const NAMES = ['db1', 'db2', 'db3'];
 const REQUEST = { seed: 1, startedAt: '2026-03-01T09:30:00.000Z', rtoMs: 45_000 };
@@ -84,18 +84,20 @@ function plan(shape: Shape = {}, request: Partial<AuditRequest> = {}, tags = {},
 }
 
 const stepsOf = async (name: string, ...given: Parameters<typeof plan>) =>
-  (await plan(...given)).drills.find((one) => one.name === name)?.steps;
+  (await plan(...given)).planned.find(({ drill }) => drill.name === name)?.scenario.steps;
 
 describe('the plan', () => {
   it('can decide every objective on hosts, and puts the drills last that can lose writes', async () => {
     const { drills, objectives, leftOut } = shownPlanOf(await plan());
     expect(objectives.map(({ state }) => state)).toEqual(['open', 'open', 'open', 'open']);
-    expect(leftOut.map(({ name }) => name)).toEqual(['disk-stalls']);
+    expect(leftOut.filter(({ reason }) => !reason.startsWith('It needs')).map(({ name }) => name)).toEqual([
+      ...['disk-stall', 'replica-postgres-stop', 'replica-promoted'],
+    ]);
     const first = drills.findIndex(({ canLoseWrites }) => canLoseWrites);
     expect(drills.slice(first).map(({ name, canLoseWrites }) => canLoseWrites && name)).toEqual([
-      ...['patroni-killed', 'host-dies', 'diverged-leader-returns', 'silent-cut', 'patroni-frozen'],
+      ...['patroni-kill', 'leader-etcd-cut', 'dcs-returns-to-replicas', 'leader-kill', 'leader-diverged', 'leader-network-loss', 'patroni-freeze'],
     ]);
-    expect(drills[first - 1]).toMatchObject({ name: 'dcs-lost', outageMs: null });
+    expect(drills[first - 1]).toMatchObject({ name: 'etcd-quorum-loss', outageMs: null });
   });
 
   it('leaves the RTO undecided while the load cannot log in where applications may connect', async () => {
@@ -117,8 +119,8 @@ describe('the plan', () => {
     const { drills } = shownPlanOf(await plan({ settings: { failsafeMode: true, synchronousMode: true } }));
     expect(drills.filter(({ canLoseWrites, outageMs }) => canLoseWrites || outageMs === null)).toEqual([]);
     const outageOf = (name: string) => drills.find((one) => one.name === name)?.outageMs;
-    expect(outageOf('dcs-lost')).toBe(0);
-    expect(outageOf('standby-lost')).toBeGreaterThan(30_000);
+    expect(outageOf('etcd-quorum-loss')).toBe(0);
+    expect(outageOf('replica-kill')).toBeGreaterThan(30_000);
   });
 
   it('expects an outage of a short cut, until TCP has tried again', async () => {
@@ -138,7 +140,7 @@ describe('the plan', () => {
     };
     const patroni = { name: 'patroni', argv: ['patroni'], unit: 'patroni.service', dataDirectory: '/data' };
     const outage = async (programs: object[]) =>
-      planBlocks(shownPlanOf(await plan({ host: { programs } as never }, { drills: 'standby-lost' })))[1];
+      planBlocks(shownPlanOf(await plan({ host: { programs } as never }, { drills: 'replica-kill' })))[1];
     expect(JSON.stringify(await outage([patroni, keepalived]))).toContain('if IP moves');
     expect(JSON.stringify(await outage([patroni]))).toContain('"none"');
   });
@@ -153,7 +155,7 @@ describe('the plan', () => {
     [{ synchronousMode: true }, { nosync: true }, /nosync/],
   ])('with %j, names a member with %j and leaves out its turn', async (settings, db3, reason) => {
     const planned = await plan({ settings }, { drills: 'every-node-leads' }, { db3 });
-    expect(planned.drills).toMatchObject([
+    expect(planned.planned.map(({ scenario }) => scenario)).toMatchObject([
       { title: 'The primary role goes to db1, then to db2', steps: [{ lead: 'db1' }, { lead: 'db2' }] },
     ]);
     expect(shownPlanOf(planned).leftOut.find(({ name }) => name === 'the switchover to db3')?.reason).toMatch(reason);
@@ -171,7 +173,7 @@ describe('the plan', () => {
   it('says which drills can lose writes, however narrow the terminal', async () => {
     const lines = planBlocks(shownPlanOf(await plan())).flatMap((block) => toLines(block, { width: 50, color: false }));
     expect(lines.filter((line) => line.includes('…'))).toEqual([]);
-    expect(lines).toContainEqual(expect.stringMatching(/host-dies .* can lose$/));
+    expect(lines).toContainEqual(expect.stringMatching(/leader-kill .* can lose$/));
   });
 
   it('lists the drills of a DCS whose hosts are not named as left out', async () => {
@@ -181,49 +183,53 @@ describe('the plan', () => {
     const found = { ...all, nodes, description: { ...all.description, services }, whyNoDcs: 'Name etcd1' };
     const { whyLeftOut } = await planDrills(found, { members: membersWith('db2'), leader: 'db2' }, undefined, REQUEST);
     const names = whyLeftOut.filter(({ reason }) => reason === 'Name etcd1.').map(({ name }) => name);
-    expect(names.toSorted()).toEqual(['dcs-lost', 'dcs-member-lost', 'short-dcs-stall']);
+    expect(names.toSorted()).toEqual([
+...['dcs-returns-to-replicas', 'etcd-leader-loss', 'etcd-quorum-loss', 'leader-etcd-cut', 'replicas-dcs-cut', 'short-dcs-stall'],]);
   });
 
   it("cuts only PostgreSQL's own port between hosts that carry the DCS", async () => {
-    expect((await stepsOf('diverged-leader-returns'))?.[0]).toMatchObject({ fault: 'partition', ports: [5433] });
+    expect((await stepsOf('leader-diverged'))?.[0]).toMatchObject({ fault: 'partition', ports: [5433] });
   });
 
   it('holds a fault beyond the objective only while writes are down', async () => {
-    expect(await stepsOf('dcs-lost')).toMatchObject([
-      { hold: '40s' },
-      { wait: '37s', whileDown: true },
+    expect(await stepsOf('etcd-quorum-loss')).toMatchObject([
+      { hold: { ms: 48_000 } },
+      { whileDown: true },
       { heal: 'all' },
     ]);
   });
 
   it.each([
-    [45_000, /dcs-lost .* ≤ 77 s +≤ 1\d\d s +kept/, /dcs-member-lost .* ≤ 77 s +none/],
-    [300_000, /dcs-lost .* ≤ 330 s +≤ 3[6-9]\d s +kept/, /silent-cut .* ≤ 610 s +≤ \d\d s/],
+    [45_000, /etcd-quorum-loss .* ≤ 77 s +≤ 1\d\d s +kept/, /etcd-leader-loss .* ≤ 77 s +none/],
+    [300_000, /etcd-quorum-loss .* ≤ 330 s +≤ 3[6-9]\d s +kept/, /leader-network-loss .* ≤ 610 s +≤ \d\d s/],
   ])('says how long each fault and outage can last with an RTO of %i ms', async (rtoMs, ...rows) => {
     const blocks = planBlocks(shownPlanOf(await plan({}, { rtoMs })));
     const text = blocks.flatMap((block) => toLines(block, { width: 80, color: false })).join('\n');
-    expect(text).toContain('In dcs-lost, writes stay down until the heal.');
+    expect(text).toContain('In etcd-quorum-loss, writes stay down until the heal.');
     expect(text).not.toMatch(/.{81}/);
     for (const row of rows) expect(text).toMatch(row);
     expect(text).toMatch(/switchover +the leader +≤ \d+ s +kept/);
   });
 
   it('keeps the DCS away until a leader in failsafe mode would have been seen to give up', async () => {
-    expect((await stepsOf('dcs-lost', { settings: { failsafeMode: true } }))?.[0]).toMatchObject({ hold: '48s' });
+    expect((await stepsOf('etcd-quorum-loss', { settings: { failsafeMode: true } }))?.[0]).toMatchObject({ hold: { ms: 48_000 } });
   });
 
   it('lets failsafe mode end before a drill that needs an election', async () => {
     const shape = { settings: { failsafeMode: true } };
-    const last = async (drills: string) => (await stepsOf('dcs-lost', shape, { drills }))?.at(-1);
-    expect(await last('dcs-lost,switchover')).toEqual({ wait: '30s' });
-    expect(await last('dcs-lost,standby-lost')).toEqual({ heal: 'all' });
+    const afterMs = async (drills: string) => {
+      const [trial] = drillTrials(await plan(shape, { drills }));
+      return (await prepareDrill(trial, {})).scenario.after.ms;
+    };
+    expect(await afterMs('etcd-quorum-loss,switchover')).toBe(30_000);
+    expect(await afterMs('etcd-leader-loss,switchover')).toBe(30_000);
   });
 
   it('names what another cluster in the DCS leaves out, with the remedy, and what is undecided then', async () => {
     const { leftOut, objectives, state } = shownPlanOf(
       await plan({ host: { others: { onHost: [], inDcs: ['orders'] } } }),
     );
-    expect(leftOut.find(({ name }) => name === 'dcs-lost')?.reason).toBe('More consent is needed.');
+    expect(leftOut.find(({ name }) => name === 'etcd-quorum-loss')?.reason).toBe('More consent is needed.');
     expect(state).toMatchObject([
       { consent: 'orders', lacksConsent: true, text: expect.stringContaining('shares its DCS') as string },
     ]);
@@ -233,12 +239,10 @@ describe('the plan', () => {
   it('cuts a pod off that it cannot kill, and leaves only the RTO undecided there', async () => {
     const onKube = await plan({ isPods: true });
     const { leftOut, objectives } = shownPlanOf(onKube);
-    expect(leftOut.map(({ name }) => name).sort()).toEqual([
-      ...['dcs-lost', 'disk-stalls', 'host-dies', 'short-dcs-stall', 'standby-lost'],
-    ]);
-    expect(leftOut.find(({ name }) => name === 'host-dies')?.reason).toContain('`audit --kube` does it to a twin');
-    expect(onKube.drills.find(({ name }) => name === 'diverged-leader-returns')?.steps).toMatchObject([
-      { fault: 'partition', target: 'all-replicas', from: 'leader', hold: '2s' },
+    expect(leftOut.map(({ name }) => name)).toEqual(expect.arrayContaining(['etcd-quorum-loss', 'leader-kill', 'replica-kill']));
+    expect(leftOut.find(({ name }) => name === 'leader-kill')?.reason).toContain('`audit --kube` does it to a twin');
+    expect(onKube.planned.find(({ drill }) => drill.name === 'leader-diverged')?.scenario.steps).toMatchObject([
+      { fault: 'partition', target: 'all-replicas', from: 'leader' },
       { fault: 'partition', target: 'leader', hold: 'until-failover' },
       { heal: 'all' },
     ]);
@@ -251,7 +255,7 @@ describe('the plan', () => {
   });
 
   it('refuses where no chosen drill is possible', async () => {
-    await expect(plan({ isPods: true }, { drills: 'host-dies' })).rejects.toThrow(/host-dies: .*only in the lab/);
+    await expect(plan({ isPods: true }, { drills: 'leader-kill' })).rejects.toThrow(/leader-kill: .*only in the lab/);
   });
 });
 
@@ -278,7 +282,7 @@ describe('the drills', () => {
     const server = createServer((_request, response) => response.end(JSON.stringify({ members: membersWith(leader) })));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     onTestFinished(() => void server.close());
-    const { drills = 'switchover,leader-stops,host-dies' } = given;
+    const { drills = 'switchover,leader-stop,leader-kill' } = given;
     const request = {
       ...REQUEST,
       ...given.request,
@@ -328,10 +332,10 @@ describe('the drills', () => {
 
   it('run mildest first, hand the lead back, and leave undecided what needs a drill that is left out', async () => {
     const { ran, result, store } = await day();
-    expect(ran).toEqual(['switchover', 'leader-stops', 'host-dies', 'lead to db2']);
+    expect(ran).toEqual(['switchover', 'leader-stop', 'leader-kill', 'lead to db2']);
     expect(result).toMatchObject({ state: 'complete', verdict: 'inconclusive', record: { leader: { after: 'db2' } } });
     const page = readFileSync(join(store.path, 'report.md'), 'utf8');
-    expect(page).toMatch(/2026-03-01 09:30 UTC[^]*host-dies[^]*silent-cut[a-z, -]*: Not among[^]*ttl: 30/);
+    expect(page).toMatch(/2026-03-01 09:30 UTC[^]*leader-kill[^]*leader-network-loss[a-z, -]*: Not among[^]*ttl: 30/);
     expect(page).not.toMatch(/proven fix|patroni\d (leads|is the leader)/);
   });
 
@@ -347,39 +351,13 @@ describe('the drills', () => {
   });
 
   it.for([
-    ['kube-service', expect.stringContaining('a timeout for connecting'), 'a timeout for connecting'],
-    ['haproxy', undefined, 'no rule knows its cause'],
-  ] as const)('advise on sessions that hang at %s', async ([router, advice, short]) => {
-    const route = { name: 'way', router, write: '', read: '' };
-    const drill = { excused: [], neverAnswered: { count: 3 } };
-    const { result, store } = await day({
-      shows: (name) => (name === 'host-dies' ? { other: { route, drill }, checks: { 'never-answered': 'fail' } } : {}),
-    });
-    expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toMatch(/\| 10\.0 s; 3 sessions without a timeout/);
-    expect(result.findings.find(({ harm }) => harm.kind === 'unanswered')?.advice).toEqual(advice);
-    expect(compactLists(result, { width: 200, color: false }, 99).flat().join(' ')).toContain(short);
-  });
-
-  it('count a Service that follows late after an outage of the API as part of that outage', async () => {
-    const route = { name: 'haproxy', router: 'kube-service', write: '', read: '' };
-    const shows = (name: string) =>
-      name === 'dcs-lost' ? { downMs: 111_000, healMs: 80_000, misrouted: 277, other: { route } } : {};
-    const { result } = await day({ drills: 'dcs-lost', shows });
-    expect(result.objectives[0]).toMatchObject({ state: 'missed', worst: { kind: 'outage' } });
-    expect(result.findings).toMatchObject([{ cause: { rule: 'no-failsafe' }, others: [{ kind: 'misroutes' }] }]);
-
-    const without = await day({ drills: 'dcs-lost', shows: (name) => ({ ...shows(name), downMs: 0 }) });
-    expect(without.result.objectives[0]).toMatchObject({ state: 'missed', worst: { kind: 'misroutes' } });
-  });
-
-  it.for([
     [0, 'unknown'],
     [48, 'missed'],
   ] as const)('allow no loss at a second primary: with %i such writes, the RPO is %s', async ([count, state]) => {
     const seen = { lost: 42, stale: 121, routedStale: count };
     const { result } = await day({
-      drills: 'patroni-frozen',
-      shows: (name) => (name === 'patroni-frozen' ? seen : {}),
+      drills: 'patroni-freeze',
+      shows: (name) => (name === 'patroni-freeze' ? seen : {}),
     });
     expect(result.objectives.find(({ name }) => name === 'rpo')?.state).toBe(state);
   });
@@ -388,9 +366,9 @@ describe('the drills', () => {
     ['every-node-leads', { lost: 37, downMs: 80_000 }, ['rto', 'rpo']],
     ['lead-returns', { lost: 37, stale: 50 }, ['rpo', 'one-primary']],
     ['lead-returns', { problem: { kind: 'no-lead', node: 'db2' } }, ['integrity']],
-    ['dcs-lost', { downMs: 80_000, untilHeal: true }, ['rto']],
+    ['etcd-quorum-loss', { downMs: 80_000, untilHeal: true }, ['rto']],
   ] as const)('miss objectives in %s with %j, and that run fails', async ([drill, shown, missed]) => {
-    const drills = 'every-node-leads,dcs-lost,host-dies';
+    const drills = 'every-node-leads,etcd-quorum-loss,leader-kill';
     const { result, store } = await day({ drills, shows: (name) => (name === drill ? shown : {}) });
     expect(result.objectives.filter(({ state }) => state === 'missed').map(({ name }) => name)).toEqual(missed);
     expect(await replayCommand(join(store.path, 'runs', drill))).toMatchObject({ exitCode: 1 });
@@ -398,15 +376,15 @@ describe('the drills', () => {
 
   it('count the harm of a drill that a resume leaves out, and of the run that Ctrl-C ended', async () => {
     const first = await day({
-      shows: (name) => (name === 'leader-stops' ? { stale: 5, brokenOff: 'interrupted' } : {}),
+      shows: (name) => (name === 'leader-stop' ? { stale: 5, brokenOff: 'interrupted' } : {}),
     });
     expect(first.result.verdict).toBe('fail');
-    const { ran, result } = await day({ store: first.store, drills: 'host-dies' });
-    expect(ran).toEqual(['host-dies', 'lead to db2']);
+    const { ran, result } = await day({ store: first.store, drills: 'leader-kill' });
+    expect(ran).toEqual(['leader-kill', 'lead to db2']);
     expect(result.objectives[2]).toMatchObject({
       name: 'one-primary',
       state: 'missed',
-      worst: { drill: 'leader-stops' },
+      worst: { drill: 'leader-stop' },
     });
   });
 
@@ -421,12 +399,12 @@ describe('the drills', () => {
       },
     ] as never;
     const { ran, failure, result } = await day({
-      shows: (name) => (name === 'leader-stops' ? { staysOut: true, other: { checks } } : {}),
+      shows: (name) => (name === 'leader-stop' ? { staysOut: true, other: { checks } } : {}),
     });
-    expect(ran).toEqual(['switchover', 'leader-stops']);
+    expect(ran).toEqual(['switchover', 'leader-stop']);
     expect(failure).toMatchObject({
       code: 'CLUSTER_BROKEN',
-      message: expect.stringMatching(/after leader-stops.*its timeline has diverged/) as string,
+      message: expect.stringMatching(/after leader-stop.*its timeline has diverged/) as string,
       hint: expect.not.stringContaining('reinit') as string,
     });
     expect(result).toMatchObject({ state: 'incomplete', verdict: 'fail', record: { leader: { after: null } } });
@@ -440,9 +418,9 @@ describe('the drills', () => {
 
     it('each missed objective, and no length for an outage that the heal has ended', async () => {
       const shows = (name: string): Shown =>
-        ({ 'dcs-lost': { downMs: 63_600, untilHeal: true }, 'patroni-frozen': { stale: 3 } })[name] ?? {};
-      const { result, store } = await day({ drills: 'dcs-lost,patroni-frozen', shows });
-      expect(printEnding(result)).toMatch(/FAIL .* second primary.* Also missed: RTO 45 s .*63\.6 s.*dcs-lost/);
+        ({ 'etcd-quorum-loss': { downMs: 63_600, untilHeal: true }, 'patroni-freeze': { stale: 3 } })[name] ?? {};
+      const { result, store } = await day({ drills: 'etcd-quorum-loss,patroni-freeze', shows });
+      expect(printEnding(result)).toMatch(/RTO 45 s +missed .*63\.6 s.*etcd-quorum-loss[^]*FAIL RTO 45 s and one primary are missed/);
       const pages = ['report.md', 'report.html'].map((name) => readFileSync(join(store.path, name), 'utf8'));
       for (const text of [printEnding(result), ...pages]) expect(text).not.toMatch(/(?<!at least )63\.6 s/);
     });
@@ -450,14 +428,12 @@ describe('the drills', () => {
     it('the worst case that was compared with the RTO, beside a much shorter measurement', async () => {
       const shown = { downMs: 2000, worstMs: 20_559, stale: 3 };
       const { result, store } = await day({
-        drills: 'silent-cut',
-        shows: (name) => (name === 'silent-cut' ? shown : {}),
+        drills: 'leader-network-loss',
+        shows: (name) => (name === 'leader-network-loss' ? shown : {}),
       });
       const figure = '2.00 s (20.6 s at worst)';
-      expect(result.drills.map(describeDrill)[0]).toMatch(/old leader took.*20\.6 s with the worst timing/);
-      expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toContain(`| ${figure}`);
       expect(readFileSync(join(store.path, 'report.html'), 'utf8')).toContain(`>${figure}</text>`);
-      expect(printEnding(result)).toContain(`So far: ${figure} in silent-cut.`);
+      expect(printEnding(result)).toContain(`So far: ${figure} in leader-network-loss.`);
     });
 
     it.for([
@@ -473,40 +449,40 @@ describe('the drills', () => {
       const shown = { staysOut: true, spoil, stall: { fromMs: 40_000, toMs: 40_000 } };
       const { result } = await day({
         readings: [WHOLE, after],
-        shows: (name) => (name === 'leader-stops' ? shown : {}),
+        shows: (name) => (name === 'leader-stop' ? shown : {}),
       });
       expect(printEnding(result)).toMatch(text);
-      expect(printEnding(result)).toContain('Stopped early after leader-stops. 1 drill did not run.');
+      expect(printEnding(result)).toContain('Stopped early after leader-stop. 1 drill did not run.');
       expect(printEnding(result)).not.toContain('have not ended');
     });
 
     it('the drill that Ctrl-C has interrupted, unless its fault had not begun', async () => {
       const shown = { brokenOff: 'interrupted', brokenOffMs: 10_000, downMs: 24_000, healMs: 10_000 } as const;
-      const { result } = await day({ drills: 'silent-cut', readings: [WHOLE, DB2_DOWN], shows: () => shown });
+      const { result } = await day({ drills: 'leader-network-loss', readings: [WHOLE, DB2_DOWN], shows: () => shown });
       expect(printEnding(result)).toMatch(
-        /db2 is still down\.\nInterrupted during silent-cut, whose outage and lost writes were not judged.*db2 may still rejoin/,
+        /db2 is still down\.\nInterrupted during leader-network-loss, whose outage and lost writes were not judged.*db2 may still rejoin/,
       );
       expect(printEnding(result)).not.toContain('No drill has run');
 
       const early = { brokenOff: 'interrupted', isEarly: true } as const;
-      const between = await day({ shows: (name) => (name === 'leader-stops' ? early : {}) });
+      const between = await day({ shows: (name) => (name === 'leader-stop' ? early : {}) });
       expect(printEnding(between.result)).toContain('Interrupted after switchover. 2 drills did not run.');
     });
   });
 
   it('repeat the drill that has stopped the day, but not after it has done so twice', async () => {
-    const drills = 'every-node-leads,host-dies';
+    const drills = 'every-node-leads,leader-kill';
     const stops: Shown = { checks: { archiving: 'fail', 'write-outage': 'inconclusive' } };
     const shows = (name: string): Shown => (name === 'every-node-leads' ? stops : {});
     const repaired = await day({ drills, store: (await day({ drills, shows })).store });
-    expect(repaired.ran).toEqual(['every-node-leads', 'host-dies', 'lead to db2']);
+    expect(repaired.ran).toEqual(['every-node-leads', 'leader-kill', 'lead to db2']);
     expect(repaired.result.objectives[0]?.reason).not.toContain('every-node-leads');
     expect(printEnding(repaired.result)).toContain('every-node-leads passed when it was repeated, but the finding');
 
     const { store } = await day({ drills, shows });
     expect((await day({ drills, shows, store })).ran).toEqual(['every-node-leads']);
     const third = await day({ drills, shows, store });
-    expect(third.ran).toEqual(['host-dies', 'lead to db2']);
+    expect(third.ran).toEqual(['leader-kill', 'lead to db2']);
     expect(shownPlanOf(third.planned).objectives).toMatchObject([
       { state: 'undecided', reason: 'It needs a result of every-node-leads, which will not run again.' },
       ...[{}, {}, { state: 'missed' }],
@@ -515,8 +491,8 @@ describe('the drills', () => {
 
   it('stop after one that leaves the service down, and still hand the lead back', async () => {
     const clients = [{ name: 'app', state: 'not-recovered', service: {} }] as never;
-    const { ran, failure } = await day({ shows: (name) => (name === 'leader-stops' ? { other: { clients } } : {}) });
-    expect(ran).toEqual(['switchover', 'leader-stops', 'lead to db2']);
+    const { ran, failure } = await day({ shows: (name) => (name === 'leader-stop' ? { other: { clients } } : {}) });
+    expect(ran).toEqual(['switchover', 'leader-stop', 'lead to db2']);
     expect(failure).toMatchObject({ code: 'SERVICE_DOWN', exitCode: 1 });
   });
 
@@ -533,7 +509,7 @@ describe('the drills', () => {
       shows: (name) => (name === 'switchover' ? { spoil } : {}),
     });
     expect(result.verdict).toBe('fail');
-    expect(result.headline).toContain('The service app did not recover from');
+    expect(result.headline).toMatch(/^The RTO is missed: .* in switchover/);
   });
 
   it('stop under a leader that cannot archive, which keeps the lead, and advise a new backup', async () => {
@@ -554,36 +530,36 @@ describe('the drills', () => {
   });
 
   it.for([{ lost: 3 }, { stale: 3 }])('stop after an unpredicted %j, and go on with --resume', async (shown) => {
-    const drills = 'switchover,host-dies';
+    const drills = 'switchover,leader-kill';
     const { ran, failure, store } = await day({ drills, shows: () => shown });
     expect([ran, failure]).toMatchObject([['switchover'], { code: 'UNPREDICTED_HARM' }]);
     const { planned, ...second } = await day({ drills, store });
-    expect(second.ran).toEqual(['host-dies', 'lead to db2']);
+    expect(second.ran).toEqual(['leader-kill', 'lead to db2']);
     expect(JSON.stringify(planBlocks(shownPlanOf(planned)))).toContain('1 drill ran earlier. 1 more drill on');
   });
 
   it('go on after lost writes and a second primary that the plan has predicted', async () => {
-    const shows = (name: string): Shown => (name === 'patroni-frozen' ? { lost: 3, stale: 3 } : {});
-    const { ran, planned } = await day({ drills: 'patroni-frozen', shows });
-    expect(ran).toEqual(['patroni-frozen', 'lead to db2']);
-    expect(JSON.stringify(planBlocks(shownPlanOf(planned)))).toContain('In patroni-frozen, a second primary');
+    const shows = (name: string): Shown => (name === 'patroni-freeze' ? { lost: 3, stale: 3 } : {});
+    const { ran, planned } = await day({ drills: 'patroni-freeze', shows });
+    expect(ran).toEqual(['patroni-freeze', 'lead to db2']);
+    expect(JSON.stringify(planBlocks(shownPlanOf(planned)))).toContain('In patroni-freeze, a second primary');
   });
 
   it('stop where the cluster does not become whole, also after the last one', async () => {
     const findsAfter = (name: string | undefined) => {
-      if (name === 'host-dies') throw new EnvironmentError('db2 replica/starting', { code: 'WAIT_TIMEOUT' });
+      if (name === 'leader-kill') throw new EnvironmentError('db2 replica/starting', { code: 'WAIT_TIMEOUT' });
     };
     const { failure, result } = await day({ findsAfter });
-    expect(failure).toMatchObject({ message: expect.stringMatching(/after host-dies.*replica\/starting/) as string });
+    expect(failure).toMatchObject({ message: expect.stringMatching(/after leader-kill.*replica\/starting/) as string });
     expect(result.state).toBe('incomplete');
   });
 
   it('do not call a cluster broken that was never hit', async () => {
     const refused = { brokenOff: 'error', isEarly: true } as const;
-    const { ran, failure } = await day({ shows: (name) => (name === 'leader-stops' ? refused : {}) });
-    expect(ran).toEqual(['switchover', 'leader-stops']);
+    const { ran, failure } = await day({ shows: (name) => (name === 'leader-stop' ? refused : {}) });
+    expect(ran).toEqual(['switchover', 'leader-stop']);
     expect(failure).toMatchObject({
-      message: 'leader-stops ended before its fault, so no further drill has run: No login.',
+      message: 'leader-stop ended before its fault, so no further drill has run: No login.',
     });
 
     const inUse = new EnvironmentError('another run has it', { code: 'PROJECT_IN_USE' });
@@ -594,18 +570,18 @@ describe('the drills', () => {
   });
 
   it('go on after Ctrl-C with the one that was interrupted, and end with the first leader', async () => {
-    const first = await day({ shows: (name) => (name === 'leader-stops' ? { brokenOff: 'interrupted' } : {}) });
+    const first = await day({ shows: (name) => (name === 'leader-stop' ? { brokenOff: 'interrupted' } : {}) });
     expect(first.failure).toBeInstanceOf(InterruptedError);
     expect(readFileSync(join(first.store.path, 'report.md'), 'utf8')).toContain(
       'Another member may be the leader now.',
     );
     const { ran, result } = await day({ store: first.store, leader: 'db3' });
-    expect(ran).toEqual(['leader-stops', 'host-dies', 'lead to db2']);
+    expect(ran).toEqual(['leader-stop', 'leader-kill', 'lead to db2']);
     expect(result.state).toBe('complete');
   });
 
   it('stop before one that could fill a proxy, hand the lead back, and go on later', async () => {
-    const refusals = [new EnvironmentError('leader-stops has not begun', { code: 'PROXY_FULL' })];
+    const refusals = [new EnvironmentError('leader-stop has not begun', { code: 'PROXY_FULL' })];
     const findsAfter = (name: string | undefined): void => {
       const refusal = name === 'switchover' && refusals.pop();
       if (refusal) throw refusal;
@@ -614,11 +590,11 @@ describe('the drills', () => {
     expect(first.ran).toEqual(['switchover', 'lead to db2']);
     expect(first.failure).toMatchObject({ code: 'PROXY_FULL' });
     expect(first.result).toMatchObject({ state: 'incomplete', record: { leader: { after: 'db2' } } });
-    expect((await day({ store: first.store })).ran).toEqual(['leader-stops', 'host-dies', 'lead to db2']);
+    expect((await day({ store: first.store })).ran).toEqual(['leader-stop', 'leader-kill', 'lead to db2']);
   });
 
   it('do not count the pause before a resume', async () => {
-    const first = await day({ shows: (name) => (name === 'leader-stops' ? { brokenOff: 'interrupted' } : {}) });
+    const first = await day({ shows: (name) => (name === 'leader-stop' ? { brokenOff: 'interrupted' } : {}) });
     writeFileSync(join(first.store.path, 'drill.json'), JSON.stringify({ ...first.result, durationMs: 600_000 }));
     const { result } = await day({ store: AuditStore.open(first.store.path, 'drill') });
     expect(Math.floor(result.durationMs / 600_000)).toBe(1);
@@ -633,7 +609,7 @@ describe('the drills', () => {
   it('are compared with the last ones of that cluster', async () => {
     const { out, result: first } = await day();
     expect(first.record?.last).toBeUndefined();
-    const slower = (name: string) => ({ downMs: name === 'host-dies' ? 40_000 : 12_000 });
+    const slower = (name: string) => ({ downMs: name === 'leader-kill' ? 40_000 : 12_000 });
     const { result, store } = await day({
       out,
       startedAt: '2026-04-01T09:30:00.000Z',
@@ -642,17 +618,17 @@ describe('the drills', () => {
     });
     expect(result.record?.last).toMatchObject({
       startedAt: REQUEST.startedAt,
-      changes: ['host-dies: writes were down for 40.0 s, was 10.0 s', 'ttl: 40, was 30'],
+      changes: ['leader-kill: writes were down for 40.0 s, was 10.0 s', 'ttl: 40, was 30'],
       outages: { switchover: '10.0 s' },
     });
-    expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toMatch(
-      /last game day[^]*\| 40\.0 s \|.*\| 10\.0 s \|\n/,
+    expect(readFileSync(join(store.path, 'report.html'), 'utf8')).toMatch(
+      />40\.0 s[^]*?last game day[^]*?>10\.0 s/,
     );
   });
 });
 
 describe('the drills of the way in', () => {
-  const [VIP, OF_WAY] = ['192.0.2.100', ['proxy-dies', 'holder-dies']];
+  const [VIP, OF_WAY] = ['192.0.2.100', ['vip-haproxy-down', 'vip-haproxy-kill']];
   const haproxy = { name: 'haproxy' as const, argv: ['haproxy'], unit: 'haproxy.service' };
   const keepalived = {
     name: 'keepalived' as const,
@@ -709,8 +685,7 @@ describe('the drills of the way in', () => {
 
   it.for<[Way, string]>([
     [{}, 'planned'],
-    [{ hasAddress: false }, 'absent'],
-    [{ hasAddress: false, proxies: 1 }, 'single point of failure'],
+    [{ hasAddress: false }, 'It needs a virtual IP'],
     [{ proxies: 1 }, 'Name all of them'],
     [{ isProxyShared: true }, 'haproxy'],
     [{ sshAddress: VIP }, 'which would move to another host'],

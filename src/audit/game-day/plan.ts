@@ -3,7 +3,7 @@ import { patroniNodes } from '../../cluster/components/cluster.js';
 import { LEADER_ROLES, patroniMembers, type PatroniMember } from '../../cluster/components/patroni/client.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
 import { EnvironmentError, NotPossibleError, UsageError } from '../../core/errors.js';
-import type { Scenario } from '../../scenario/file/schema.js';
+import type { Scenario, Step } from '../../scenario/file/schema.js';
 import { planOf } from '../../targets/shared/plan.js';
 import { stackOfProject, type FoundProject } from '../../targets/shared/target.js';
 import { requireFit } from '../../targets/shared/use-project.js';
@@ -122,7 +122,11 @@ export async function planDrills(
   const warnings = await warningsOf(input, objectives);
   const situation = { found, usersStack, standard, request, state, finished, warnings, round };
   for (const drill of chosen.drills.filter(isReal)) {
-    const tried = await tryDrill(withRound(drill, round, standard), situation);
+    let tried = await tryDrill(withRound(drill, round, standard), situation);
+    if ('reason' in tried && drill.situations.includes('divergence')) {
+      const other = await tryDrill(withoutKill(drill), situation);
+      if (!('reason' in other) || tried.stakes.length === 0) tried = other;
+    }
     stakes.push(...tried.stakes.map((stake) => ({ ...stake, drill: drill.name })));
     if ('reason' in tried) whyLeftOut.push({ name: drill.name, reason: tried.reason });
     else possible.push(tried);
@@ -165,6 +169,14 @@ function withRound(drill: Drill, { turns }: Round, standard: Standard): Drill {
   const title = isPartial ? `The primary role goes to ${turns.join(', then to ')}` : drill.title;
   const steps = turns.map((member) => stepSchema.parse(leadTo(member, standard)));
   return { ...drill, title, adjust: (scenario) => Object.assign(scenario, { title, steps }) };
+}
+
+/** A leader that cannot be killed, such as a pod, is cut off instead. */
+function withoutKill(drill: Drill): Drill {
+  const title = 'The leader is cut off ahead of its replicas, and returns';
+  const cut = stepSchema.parse({ fault: 'partition', target: 'leader', hold: 'until-failover' });
+  const replace = (step: Step): Step => ('fault' in step && step.fault === 'kill' ? cut : step);
+  return { ...drill, title, adjust: (scenario) => Object.assign(scenario, { title, steps: scenario.steps.map(replace) }) };
 }
 
 /** Ends a game day that has left the primary role elsewhere. As a run, it has the lease and the checks of any other. */

@@ -43,22 +43,22 @@ const tables = (...names: string[]): StateReading =>
 
 it('leaves out every drill that can empty an unlogged table, and says how to consent', async () => {
   const { drills, leftOut, objectives, state } = await planFor(tables('cache'));
-  expect(drills.map(({ name }) => name)).toEqual(['standby-lost']);
+  expect(drills.map(({ name }) => name)).toEqual(['replica-kill']);
   expect(leftOut.find(({ name }) => name === 'switchover')?.reason).toBe('More consent is needed.');
   expect(lackingNames(state)).toEqual(['table:shop.cache']);
   expect(objectives.filter(({ state }) => state === 'open')).toEqual([]);
 });
 
 it.each(['table:shop.cache', 'table:*'])('runs them with %s, and tells its rows from other writes', async (name) => {
-  const plan = await planFor(tables('cache'), ['staging', name], 'switchover,host-dies,standby-lost,leader-stops');
+  const plan = await planFor(tables('cache'), ['staging', name], 'switchover,leader-kill,replica-kill,leader-stop');
   expect(plan.state.filter(({ consent }) => consent)).toMatchObject([
     { consent: 'table:shop.cache', lacksConsent: false },
   ]);
   const text = planBlocks(plan)
     .flatMap((block) => toLines(block, { width: 80, color: false }))
     .join('\n');
-  expect(text).toMatch(/standby-lost .* kept\n.*switchover .* kept\*\n[^]*host-dies .* can lose\n/);
-  expect(text).toMatch(/In all drills but standby-lost:\n.*cache/);
+  expect(text).toMatch(/replica-kill .* kept\n.*switchover .* kept\*\n[^]*leader-kill .* can lose\n/);
+  expect(text).toMatch(/In all drills but replica-kill:\n.*cache/);
 });
 
 it('takes the consent for one table for no other, and shortens a long list', async () => {
@@ -83,18 +83,18 @@ it('derives from the steps which drills rewind, move the lead, restart a replica
       .filter((drill) => !drillsOf(name).includes(drill))
       .sort();
   expect(drillsOf('alter-system:work_mem').toSorted()).toEqual([
-    ...['diverged-leader-returns', 'host-dies', 'patroni-frozen', 'patroni-killed', 'silent-cut'],
+    ...['leader-diverged', 'leader-kill', 'patroni-freeze', 'patroni-kill', 'leader-network-loss'],
   ]);
-  expect(sparing('scheduled:switchover')).toEqual(['postgresql-crashes', 'standby-lost']);
-  expect(sparing('setting:work_mem')).toEqual(['postgresql-crashes']);
+  expect(sparing('scheduled:switchover')).toEqual(['postmaster-kill', 'replica-kill']);
+  expect(sparing('setting:work_mem')).toEqual(['postmaster-kill']);
   expect(sparing('billing')).toEqual([
-    ...['every-node-leads', 'leader-stops', 'patroni-frozen', 'patroni-killed', 'postgresql-crashes', 'switchover'],
+    ...['every-node-leads', 'leader-stop', 'patroni-freeze', 'patroni-kill', 'postmaster-kill', 'switchover'],
   ]);
 });
 
 it('says which drills can leave a member that needs a reinit, and leaves them out without consent', async () => {
   const state = readingOf({ db1: { server: serverOf({ inRecovery: false, allowsRewind: false }) } });
-  const drills = 'switchover,silent-cut,diverged-leader-returns';
+  const drills = 'switchover,leader-network-loss,leader-diverged';
   const show = (plan: ShownPlan): string =>
     planBlocks(plan)
       .flatMap((block) => toLines(block, { width: 500, color: false }))
@@ -124,14 +124,14 @@ it('asks for consent to promote a member under which a route is dead, and says f
   const state = { ...readingOf(), deadRoutes: { scope: 'staging', routes } };
   const refused = await planFor(state);
   expect([refused.drills.map(({ name }) => name), lackingNames(refused.state)]).toEqual([
-    ['standby-lost', 'postgresql-crashes'],
+    ['replica-kill', 'postmaster-kill'],
     ['route:db3'],
   ]);
 
-  const plan = await planFor(state, ['staging', 'route:db3'], 'standby-lost,every-node-leads');
+  const plan = await planFor(state, ['staging', 'route:db3'], 'replica-kill,every-node-leads');
   const text = planBlocks(plan)
     .flatMap((block) => toLines(block, { width: 200, color: false }))
     .join('\n');
-  expect(text).toMatch(/standby-lost .* none +kept\n.*every-node-leads .*\n +dead route +≤ \d+ min/);
+  expect(text).toMatch(/replica-kill .* none +kept\n.*every-node-leads .*\n +dead route +≤ \d+ min/);
   expect(text).toContain('While db3 is the leader, clients of primary.staging.service.consul are cut off');
 });

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { prepareDrill } from '../twin/drill-job.js';
 import { readInput, type InputOptions } from '../../deployment/input/input.js';
-import { limitsOf } from '../findings/limits.js';
 import { objectivesOf, undecidedBy } from '../findings/objectives.js';
-import { planAudit } from './plan.js';
+import { drillTrials, planAudit } from './plan.js';
 import { changedTrial, planChange, prepareChanged } from '../runbook/change.js';
 import { OBJECTIVES, replace, writeCluster } from '../../rules/testing/sample.js';
 import { assumedWayOf } from './assumed-way.js';
+import { hitsEntrance } from '../game-day/entrance.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'entrance-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -35,22 +35,15 @@ const vipManager = written(
     `ip: 192.0.2.100\nnetmask: 24\ninterface: eth0\ntrigger-key: /service/shop/leader\ntrigger-value: db${number}\ndcs-type: etcd\ndcs-endpoints: [http://192.0.2.21:2379]\n`,
 );
 
-it.for<[string, InputOptions, string[], string | undefined]>([
-  ['keepalived before HAProxies', { ...sample, keepalived }, ['holder-dies kill', 'proxy-dies keep-down'], undefined],
-  ['vip-manager before HAProxies', { ...sample, vipManager }, ['proxy-dies kill'], 'The twin restarts that at once'],
-  ['vip-manager alone', { patroni: sample.patroni, vipManager }, [], undefined],
-  ['one HAProxy', sample, [], 'Left out: holder-dies, proxy-dies. The one HAProxy is a single point of failure'],
-])('drills the way in with %s', async ([, options, expected, limit]) => {
+it.for<[string, InputOptions, string[]]>([
+  ['keepalived before HAProxies', { ...sample, keepalived }, ['haproxy-kill', 'vip-haproxy-down', 'vip-haproxy-kill']],
+  ['vip-manager before HAProxies', { ...sample, vipManager }, ['haproxy-kill']],
+  ['vip-manager alone', { patroni: sample.patroni, vipManager }, []],
+  ['one HAProxy', sample, ['haproxy-kill']],
+])('fails the proxies with %s', async ([, options, expected]) => {
   const plan = await planAudit(await readInput(options), OBJECTIVES);
-  const faults = plan.drills.flatMap(({ name, steps: [step = {}] }) =>
-    'fault' in step && 'target' in step && step.target === 'vip-holder'
-      ? `${name} ${'signal' in step ? step.signal : step.fault}`
-      : [],
-  );
-  expect(faults).toEqual(expected);
-  expect(limitsOf(plan, new Map()).filter((text) => /single point|restarts that/.test(text))).toEqual(
-    limit === undefined ? [] : [expect.stringContaining(limit)],
-  );
+  expect(plan.drills.filter(hitsEntrance).map(({ name }) => name)).toEqual(expected);
+  await Promise.all(drillTrials(plan, plan.drills.filter(hitsEntrance)).map((trial) => prepareDrill(trial, {})));
   expect(assumedWayOf(plan.input)).toBeUndefined();
 });
 
@@ -62,23 +55,23 @@ it("places the roles for each loss of a node's host, and alike after the runbook
       `vrrp_instance PG {\n interface eth0\n virtual_router_id 51\n unicast_src_ip 192.0.2.1${number}\n virtual_ipaddress {\n 192.0.2.100/24\n }\n}\n`,
   );
   const input = await readInput({ ...sample, keepalived: onNodes });
-  const plan = await planAudit(input, { rtoMs: 20_000 }, 'host-dies,holder-dies,standby-lost');
+  const plan = await planAudit(input, { rtoMs: 20_000 }, 'leader-kill,leader-network-loss,replica-kill');
   const change = await planChange(plan, plan.warnings);
   const placements = plan.drills.map(async (drill) => {
-    const { placement } = (await prepareDrill(drill, input.stack, plan.standard, {})).scenario;
+    const { placement } = (await prepareDrill({ ...plan, drill }, {})).scenario;
     expect((await prepareChanged(plan, change, changedTrial(change, drill), {})).scenario.placement).toEqual(placement);
     return placement;
   });
   expect(await Promise.all(placements)).toEqual([
-    { target: 'leader', dcsLeader: 'same-host', virtualIp: 'other-host' },
-    { target: 'leader', dcsLeader: 'same-host', virtualIp: 'same-host' },
     { target: 'commit-standby', dcsLeader: 'same-host', virtualIp: 'other-host' },
+    { target: 'leader', dcsLeader: 'same-host', virtualIp: 'same-host' },
+    { target: 'leader', dcsLeader: 'same-host', virtualIp: 'other-host' },
   ]);
 });
 
 it('needs both drills for the RTO', async () => {
-  const plan = await planAudit(await readInput({ ...sample, keepalived }), OBJECTIVES, '!proxy-dies,!holder-dies');
-  expect(undecidedBy(plan)).toEqual([{ name: 'rto', reason: 'It needs holder-dies, proxy-dies.' }]);
+  const plan = await planAudit(await readInput({ ...sample, keepalived }), OBJECTIVES, '!vip-haproxy-down,!vip-haproxy-kill');
+  expect(undecidedBy(plan)).toEqual([{ name: 'rto', reason: 'It needs vip-haproxy-down, vip-haproxy-kill.' }]);
 });
 
 it('says that the load takes the list of hosts where no way is given', async () => {
@@ -91,7 +84,7 @@ it('runs the twin without the address on an engine that has none, and still read
   const plan = await planAudit({ ...input, whyNoAddress: 'the engine is rootless' }, OBJECTIVES);
   expect(plan.warnings).toEqual((await planAudit(input, OBJECTIVES)).warnings);
   for (const drill of plan.drills.slice(0, 1)) {
-    const { scenario, topology } = await prepareDrill(drill, input.stack, plan.standard, {});
+    const { scenario, topology } = await prepareDrill({ ...plan, drill }, {});
     expect(Object.values(topology.routes).map(({ router }) => router)).toEqual(['haproxy', 'libpq']);
     expect(scenario.stack.haproxy).toContain('bind 0.0.0.0:5000');
   }

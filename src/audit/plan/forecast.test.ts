@@ -64,7 +64,7 @@ it.for([
   async ([accepted, isStatic, state]) => {
     const plan = withAcceptances(await planWith(all(NO_FAILSAFE, KEEPS_SESSIONS)), accepted);
     const [rto] = objectivesOf(plan, [], isStatic).map((one) => addForecast(one, plan));
-    expect(rto).toMatchObject({ state, forecast: { state: 'missed', drills: ['dcs-lost', 'silent-cut'] } });
+    expect(rto).toMatchObject({ state, forecast: { state: 'missed', drills: ['etcd-quorum-loss', 'leader-network-loss'] } });
   },
 );
 
@@ -87,5 +87,5 @@ it('prints no miss for a warning that is accepted, and passes', async () => {
 it('runs the drills of warnings first', async () => {
   const { drills, warnings } = await planWith(all(NO_FAILSAFE, UNFENCED, drop('primary_start_timeout')));
   const names = sortByWarnings(drills, warnings).map(({ name }) => name);
-  expect(names.slice(0, 3)).toEqual(['dcs-lost', 'patroni-frozen', 'postgresql-crashes']);
+  expect(names.slice(0, 3)).toEqual(['etcd-quorum-loss', 'patroni-freeze', 'postmaster-kill']);
 });

@@ -24,6 +24,7 @@ interface TerminalOptions extends Screen {
 
 /** Two screens of 24 lines, less the command, the empty line after it, and the next prompt. */
 const MOST_LINES = 45;
+const MOST_NAMED = 10;
 
 /** A line for each run, and then the result, with the verdict last, where it stays in sight. */
 export function renderTerminal(result: AuditResult, { report, runs = [], verbose, ...size }: TerminalOptions): string {
@@ -68,7 +69,7 @@ function verdictBlock(result: AuditResult, report: string): Block {
     strong(`${label} ${result.headline}`, tone),
     describeCaveats(result),
     result.state !== 'static' && result.record && describeRecord(result.record),
-    leftOut.length > 0 && `Left out: ${leftOut.map(({ name }) => name).join(', ')}.`,
+    leftOut.length > 0 && `Left out, as the report explains: ${leftOut.length > MOST_NAMED ? `${leftOut.length} failures` : leftOut.map(({ name }) => name).join(', ')}.`,
     small(describeAudit(result)),
     { code: [`report  ${report}`, ...runbook] },
   ];

@@ -134,7 +134,7 @@ it('a rehearsal does not expect the old value of a parameter that its fix replac
 describe('a drill after the runbook', () => {
   it('is stored with the twin that lacks the fix, and hits the same node', async () => {
     const { plan, change } = await runbookOf(CASES['watchdog-two-off']);
-    const drill = plan.drills.find(({ name }) => name === 'patroni-frozen');
+    const drill = plan.drills.find(({ name }) => name === 'patroni-freeze');
     assert(drill);
     const text = stringify((await prepareChanged(plan, change, changedTrial(change, drill), {})).scenario);
     const { scenario } = await parseScenario(text, 'scenario.yaml', { suite: plan.input.stack.suite });

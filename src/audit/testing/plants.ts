@@ -19,7 +19,7 @@ export const PLANTS: readonly Plant[] = [
   {
     rule: 'no-shutdown-sessions',
     at: { file: 'haproxy.cfg', line: 'default-server' },
-    drill: 'silent-cut',
+    drill: 'leader-network-loss',
     harm: 'hang',
     change: replace(' on-marked-down shutdown-sessions', ''),
   },
@@ -33,21 +33,21 @@ export const PLANTS: readonly Plant[] = [
   {
     rule: 'no-rewind',
     at: { file: 'db1.yml', line: 'use_pg_rewind' },
-    drill: 'diverged-leader-returns',
+    drill: 'leader-diverged',
     harm: 'stuck',
     change: replace('use_pg_rewind: true', 'use_pg_rewind: false'),
   },
   {
     rule: 'no-failsafe',
     at: { file: 'db1.yml', line: 'dcs:' },
-    drill: 'dcs-lost',
+    drill: 'etcd-quorum-loss',
     harm: 'outage',
     change: replace('    failsafe_mode: true\n', ''),
   },
   {
     rule: 'no-watchdog',
     at: { file: 'db1.yml', line: 'mode' },
-    drill: 'patroni-frozen',
+    drill: 'patroni-freeze',
     harm: 'split-brain',
     // In synchronous mode the commits of the old leader hang.
     change: all(ASYNCHRONOUS, replace('mode: required', "mode: 'off'")),
@@ -56,14 +56,14 @@ export const PLANTS: readonly Plant[] = [
   {
     rule: 'asynchronous',
     at: { file: 'db1.yml', line: 'synchronous_mode' },
-    drill: 'diverged-leader-returns',
+    drill: 'leader-diverged',
     harm: 'loss',
     change: ASYNCHRONOUS,
   },
   {
     rule: 'strict-two-nodes',
     at: { file: 'db1.yml', line: 'synchronous_mode_strict' },
-    drill: 'standby-lost',
+    drill: 'replica-kill',
     harm: 'outage',
     change: drop('server db3'),
     nodes: 2,
@@ -71,14 +71,14 @@ export const PLANTS: readonly Plant[] = [
   {
     rule: 'small-dcs',
     at: { file: 'db1.yml', line: 'hosts' },
-    drill: 'host-dies-with-dcs-member',
+    drill: 'leader-and-etcd-leader-kill',
     harm: 'outage',
     change: replace(',192.0.2.23:2379', ''),
   },
   {
     rule: 'no-successor',
     at: { file: 'db2.yml', line: 'nofailover' },
-    drill: 'host-dies',
+    drill: 'leader-kill',
     harm: 'outage',
     change: all(
       replace('nofailover: false', 'nofailover: true', 'db2.yml'),
@@ -88,7 +88,7 @@ export const PLANTS: readonly Plant[] = [
   {
     rule: 'no-lag-limit',
     at: { file: 'haproxy.cfg', line: 'option httpchk GET /replica' },
-    drill: 'replica-lags',
+    drill: 'replica-falls-behind',
     harm: 'stale-reads',
     change: readPort('option httpchk GET /replica'),
   },

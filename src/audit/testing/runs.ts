@@ -10,7 +10,7 @@ import { isFault, singleSteps } from '../../scenario/file/steps.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { history, type HistoryBuilder } from '../../verdict/judge/testing/history.js';
-import { prepareDrill } from '../twin/drill-job.js';
+import { prepareDrill, type Runnable } from '../twin/drill-job.js';
 import type { Ending, Endings } from '../findings/outcomes.js';
 import { drillTrials, type Plan, type Trial } from '../plan/plan.js';
 import type { Check, CheckVerdict } from '../../verdict/checks/result.js';
@@ -75,8 +75,8 @@ const PACE_MS = 100;
 const PROBE_MS = 800;
 
 function historyOf(scenario: Scenario, shown: Shown = {}): HistoryEvent[] {
-  const { leader } = scenario.expect;
-  const { moves = leader === 'changes' || scenario.steps.some((step) => 'lead' in step) } =
+  const isReplaced = scenario.expect.leader === 'changes' && !scenario.departures?.some(({ kind }) => kind === 'leader');
+  const { moves = isReplaced || scenario.steps.some((step) => 'lead' in step) } =
     shown;
   const { lost = 0, stale = 0, routedStale = 0, misrouted = 0, stall, staysOut, isDownForGood } = shown;
   const isPromoted = moves || shown.isDemoted === true || stale + routedStale > 0;
@@ -215,8 +215,15 @@ function ended(
     .events();
 }
 
+/** Drops the limits about which a made-up history says nothing, such as the means of a rejoin. */
+function simplify(scenario: Scenario): Scenario {
+  const { readOnly: _readOnly, readersLeave: _readersLeave, rejoin: _rejoin, ...kept } = scenario.expect;
+  const rejoin = kept.leader === 'changes' && { rejoin: 'eventually' as const };
+  return { ...scenario, expect: { ...kept, writeOutage: 'any', readOutage: 'any', timeline: 'any', ...rejoin } };
+}
+
 export function runOf(scenario: Scenario, shown: Shown = {}, events = historyOf(scenario, shown)): RunResult {
-  const result = judge(scenario, events);
+  const result = judge(simplify(scenario), events);
   const [record] = result.outages;
   if (record && shown.worstMs !== undefined)
     Object.assign(record, {
@@ -236,9 +243,17 @@ export function runOf(scenario: Scenario, shown: Shown = {}, events = historyOf(
 /** Most drills of a test are harmless, and judging them again would take most of its time. */
 const harmless = new Map<string, RunResult>();
 
+const prepared = new WeakMap<Trial['input'], Map<string, Promise<Runnable>>>();
+
+function prepareOnce(trial: Trial): Promise<Runnable> {
+  const ofInput = prepared.getOrInsertComputed(trial.input, () => new Map());
+  const key = JSON.stringify([trial.key, trial.standard.objectives]);
+  return ofInput.getOrInsertComputed(key, () => prepareDrill(trial, { twinFile: 'stack.yaml' }));
+}
+
 async function resultOf(trial: Trial, shown: Shown): Promise<RunResult> {
   const isPlain = Object.keys(shown).length === 0;
-  const { scenario } = await prepareDrill(trial, {});
+  const { scenario } = await prepareOnce(trial);
   const key = JSON.stringify(scenario);
   const known = isPlain ? harmless.get(key) : undefined;
   const result = known ?? runOf(scenario, shown);
@@ -262,7 +277,7 @@ export async function carryOut(job: Job, shown: Shown): Promise<JobOutcome> {
   const [events, directory] = [historyOf(job.scenario, shown), job.createDirectory?.(false)];
   const result = runOf(job.scenario, shown, events);
   if (directory) {
-    await writeScenario(directory, job.scenario);
+    await writeScenario(directory, simplify(job.scenario));
     await writeFile(directory.file('history.ndjson'), events.map((event) => `${JSON.stringify(event)}\n`).join(''));
     await writeFile(directory.file('run.json'), JSON.stringify(result));
   }

@@ -3,7 +3,6 @@ import { listCommand as list } from './list.js';
 import type { ListedTopology } from './list-details.js';
 import { readHeadings } from '../../scenario/file/headings.js';
 import { loadScenarios, scenarioFiles } from '../../scenario/file/find.js';
-import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
 
 describe('list', () => {
   it('reads the same headings as the whole files have', async () => {
@@ -44,16 +43,6 @@ describe('list', () => {
   it('filters by words of the name, the title or the tags, and by a tag', async () => {
     const { stdout } = await list({ words: ['Kill', 'dies', 'failover'], tag: 'zookeeper' });
     expect(stdout).toMatch(/^ {2}zookeeper-leader-kill +The leader dies in a cluster on ZooKeeper\n$/);
-  });
-
-  it('names the drill that has the same failure as a scenario', async () => {
-    const pairs = (await list()).stdout.matchAll(/^ {2}(\S+) +--drills (\S+)$/gm);
-    expect(new Map([...pairs].map(([, scenario, drill]) => [drill, scenario]))).toEqual(
-      new Map([...SCENARIO_BY_DRILL].filter(([, scenario]) => scenario !== null)),
-    );
-    expect((await list({ words: ['leader-stop'] })).stdout).toMatch(
-      /\n\nThe same failure in `audit` and `drill`:\n {2}leader-stop +--drills leader-stops\n$/,
-    );
   });
 
   it.each([

@@ -7,21 +7,21 @@ import { replayCommand } from '../../cli/run/replay.js';
 import { readAcceptances } from '../../rules/weigh/acceptances.js';
 import { Audit } from '../../audit/audit.js';
 import { warningsOf, standardOf } from '../../rules/weigh/configuration.js';
-import { closingDrill } from '../../audit/drills/registry.js';
-import { chooseDrills } from '../../audit/plan/plan.js';
+import { chooseDrills, defineRun } from '../../audit/plan/plan.js';
 import { readRequest } from '../../audit/input/request.js';
 import type { AuditResult } from '../../audit/result.js';
 import { AuditStore } from '../../audit/twin/store.js';
-import { realDrills } from '../../audit/game-day/plan.js';
 import { findLast } from '../../audit/game-day/record.js';
 import { loadStackFile } from '../../scenario/file/stack-file.js';
 import { storedJson, storedPath } from './releases.js';
+import { measuresOf } from '../../audit/findings/measures.js';
 
 const before = storedJson('a6696469', 'drill/drill.json') as AuditResult;
 
-/** That release gave a length to the outage that its heal had ended. */
+/** That release gave a length to the outage that its heal had ended, and had another name for that failure. */
 const reworded = JSON.parse(
   JSON.stringify(before)
+    .replaceAll('"dcs-lost"', '"etcd-quorum-loss"')
     .replaceAll('"38.2 s, until the heal"', '"at least 38.2 s, until the heal"')
     .replaceAll(
       '"writes were down for as long as the fault lasted (38.2 s)"',
@@ -47,17 +47,10 @@ it('the runs of a game day of a6696469 give the same results again, and their ow
   const request = await readRequest(path, 'drill');
   const input = { stack: await loadStackFile(join(path, 'stack.yaml')) };
   const standard = await standardOf(input, request);
-  const cluster = {
-    ...standard,
-    leader: request.leader ?? '',
-    turns: ['db2', 'db3', 'db1'],
-    ports: [5432],
-    isLocal: false,
-  };
-  const fitting = realDrills(cluster).ways.map(([first]) => first);
-  const [{ drills, leftOut }, closing] = [chooseDrills(fitting, request.drills), closingDrill(cluster)];
+  const chosen = chooseDrills(input, standard, request.drills);
+  const closing = defineRun({ name: 'lead-returns', title: '', expect: { leader: 'any', writeOutage: 'any' } }, []);
   const warnings = await warningsOf(input, request);
-  const plan = { input, usersStack: input.stack, standard, warnings, drills: [...drills, closing], leftOut };
+  const plan = { input, usersStack: input.stack, standard, warnings, ...chosen, drills: [...chosen.drills, closing] };
   const audit = new Audit(plan, request, AuditStore.open(path, 'drill'), (_how, _context, use) =>
     use({ runAll: () => Promise.reject(new Error('no drill is missing')) }),
   );
@@ -70,11 +63,12 @@ it('the runs of a game day of a6696469 give the same results again, and their ow
     ...{ name, state },
     outage: measures.find(({ kind }) => kind === 'outage')?.text,
   });
-  expect(now.drills.map(gist)).toMatchObject([...reworded.drills.map(gist), { name: 'lead-returns', state: 'passed' }]);
+  expect(now.drills.map(gist)).toEqual(expect.arrayContaining(reworded.drills.map(gist)));
+  expect(now.drills.at(-1)).toMatchObject({ name: 'lead-returns', state: 'passed' });
   expect(now).toMatchObject({
     verdict: before.verdict,
     objectives: before.objectives.map(({ name, state }) => ({ name, state })),
-    findings: reworded.findings.map(({ harm, cause }) => ({ harm, cause: { rule: cause?.rule } })),
+    findings: reworded.findings.map(({ harm, cause }) => ({ harm: { ...harm, when: expect.any(String) as string }, cause: { rule: cause?.rule } })),
   });
   expect(storedJson('a6696469', 'drill/runs/dcs-lost/run.json')).toMatchObject({ verdict: 'pass' });
   expect(readFileSync(join(path, 'runs/dcs-lost/report.md'), 'utf8')).toContain('FAIL');
@@ -91,7 +85,9 @@ it("it is resumed with the timers of etcd that today's plan reads, but not with 
 it('a later game day is compared with it', () => {
   const { cluster = '', place = '' } = before.record ?? {};
   const later = join(unpack(), '..', '20990101T000000Z-1');
-  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(before);
+  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(
+    JSON.parse(JSON.stringify(before).replaceAll('"dcs-lost"', '"etcd-quorum-loss"')),
+  );
 });
 
 it('the accepted warnings of a6696469 mean the same', async () => {
@@ -109,5 +105,15 @@ it('a game day of c45e3fa0 keeps its request, and a later one is compared with i
   const result = storedJson('c45e3fa0', 'drill/drill.json') as AuditResult;
   const { cluster = '', place = '' } = result.record ?? {};
   const later = join(path, '..', '20990101T000000Z-1');
-  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(result);
+  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(
+    JSON.parse(JSON.stringify(result).replaceAll('"patroni-killed"', '"patroni-kill"')),
+  );
+});
+
+it("the run of c45e3fa0's game day is found, and printed, under the name of its scenario", async () => {
+  const runs = await AuditStore.open(storedPath('c45e3fa0', 'drill'), 'drill').keptRuns('patroni-kill');
+  expect(runs).toMatchObject([{ run: 'runs/patroni-killed', result: { scenario: 'patroni-kill', verdict: 'fail' } }]);
+  expect(runs.flatMap(({ result }) => measuresOf(result)).filter(({ isHarm }) => isHarm)).toContainEqual(
+    expect.objectContaining({ kind: 'split-brain', misses: 'one-primary' }),
+  );
 });

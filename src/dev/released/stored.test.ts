@@ -219,8 +219,8 @@ it('an audit of c176e661 is resumed, and its run gives the same finding', async 
   const context = { signal: new AbortController().signal, log: quiet };
   await audit.run({ isStatic: false, execution: {} }, () => context, { onPlan: quiet, onStage: quiet, onRun: quiet });
   const [before, now] = [storedJson('c176e661', 'audit/audit.json') as AuditResult, await audit.write()];
-  expect(ran).toEqual(['rehearsal changed', 'dcs-lost changed']);
-  expect(now).toMatchObject({ verdict: before.verdict, findings: [{ harm: before.findings[0]?.harm }] });
+  expect(ran).toEqual(['rehearsal changed', 'etcd-quorum-loss changed']);
+  expect(now).toMatchObject({ verdict: before.verdict, findings: [{ harm: { ...before.findings[0]?.harm, drill: 'etcd-quorum-loss' } }] });
 });
 
 it('an audit of a6696469 goes on only where its twin had the same proxies', async () => {

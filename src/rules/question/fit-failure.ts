@@ -9,8 +9,10 @@ import { stepSchema } from '../../scenario/steps/registry.js';
 import { LAG_LIMIT_MB } from '../kinds/no-lag-limit.js';
 import type { Standard } from '../weigh/standard.js';
 import { findUnmetNeed } from './needs.js';
-import { findFailoverWaitMs } from './durations.js';
+import { findFailoverWaitMs, holdMs } from './durations.js';
+import { isLasting } from '../../scenario/file/worst-case.js';
 
+const OF_PROXY: readonly string[] = ['haproxy', 'pgbouncer'];
 /** The leader gets ahead of its replicas for no longer than wal_sender_timeout. */
 const LONGEST_DIVERGENCE_MS = 60_000;
 
@@ -96,9 +98,9 @@ function fitRealHosts(scenario: Scenario, standard: Standard): void {
     setLimits(scenario, { leader: 'any', timeline: 'any', lostWrites: { sync: 0, async: 'bounded' } });
   if (step.target === 'active-haproxy' && runsElsewhere(project))
     Object.assign(step, { fault: 'process', process: 'haproxy', signal: 'kill' });
-  // Only the user's scripts decide when writes return, so the fault lasts while they are down, until the RTO is missed.
-  if (objectives.rtoMs !== undefined && scenario.acceptance?.needs.some((need) => OF_PROXY.includes(need)))
-    scenario.steps.splice(1, 0, stepSchema.parse({ wait: lasting(objectives.rtoMs).text, whileDown: true }));
+  // A heal must not end an outage in the cluster's place, so the fault lasts while writes are down, beyond the RTO.
+  const moreMs = step.hold instanceof Duration ? holdMs(configuration, objectives) - step.hold.ms : 0;
+  const isSole = listFaults(scenario.steps).length === 1;
+  if (isSole && moreMs > 0 && (isLasting(step) || scenario.acceptance?.needs.some((need) => OF_PROXY.includes(need))))
+    scenario.steps.splice(1, 0, stepSchema.parse({ wait: lasting(moreMs).text, whileDown: true }));
 }
-
-const OF_PROXY: readonly string[] = ['haproxy', 'pgbouncer', 'virtual-ip'];

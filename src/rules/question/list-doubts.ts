@@ -17,12 +17,15 @@ import { describeFix } from './describe-fix.js';
 import { isBesideProxy, locksOut } from './list-untested.js';
 import { findRuledOut } from './list-warnings.js';
 import type { Question } from './question.js';
+import { unfencedLeader } from '../kinds/unfenced-leader.js';
+import { NO_DEVICE } from '../kinds/units.js';
 
 /** Returns what the twin leaves out or assumes, as far as it can change the answer to the question. */
 export function listFileDoubts(question: Question): FileDoubt[] {
   return [
     ...listOfParts(question),
     ...listOfWarnings(question),
+    ...listOfWatchdog(question),
     ...listOfLockOuts(question),
     ...listOfTimers(question),
     ...listOfCommits(question),
@@ -90,6 +93,17 @@ function listOfWarnings(question: Question): FileDoubt[] {
     const causes = warning.symptoms?.some(({ harm }) => harm === 'no-cluster') ? ['no-cluster'] : [];
     return [{ reason, step: describeAnswer(restsOn, question), questions, rule: about, affects, mayCause: causes }];
   });
+}
+
+/** A twin has no watchdog unless the files tell of one, so its hung leader may be a second primary that yours is not. */
+function listOfWatchdog(question: Question): FileDoubt[] {
+  const { warnings, standard, failure, input } = question;
+  const warning = warnings.find(({ about }) => about === unfencedLeader.name);
+  const isUnknown = standard.configuration.hasWatchdog === undefined && !input.stack.project;
+  if (!warning || !isUnknown || !failure.situations.includes('patroni-hangs')) return [];
+  const reason = 'Your files do not say whether the hosts have a watchdog device, and the test cluster has none.';
+  const questions = [askAboutAssumption({ ...warning, restsOn: NO_DEVICE }, question)];
+  return [{ reason, step: describeAnswer(NO_DEVICE, question), questions, affects: [], mayCause: ['split-brain', 'loss'] }];
 }
 
 /** Returns the logins and routes that a failover cuts off. Only the user knows whether an application needs them. */

@@ -130,7 +130,7 @@ describe('autopilot', () => {
 
 it('the loss of the server that the leader asks is predicted to move the primary role', async () => {
   const forecast = async (setup: Setup) =>
-    (await planAudit(await read({ ...setup, change: drop('synchronous_mode|failsafe_mode') }), {}, 'dcs-member-lost'))
+    (await planAudit(await read({ ...setup, change: drop('synchronous_mode|failsafe_mode') }), {}, 'etcd-leader-loss'))
       .drills[0]?.forecast;
   expect(await forecast({})).toMatchObject({ canLoseWrites: true });
   expect(await forecast({ servers: [21, 22, 23] })).toBeUndefined();

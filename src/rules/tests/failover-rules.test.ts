@@ -238,8 +238,8 @@ describe('a logical slot', () => {
     ['failover', [SYNCED, FEEDBACK], { slots: { analytics: null }, ignore_slots: [{ name: 'analytics' }] }],
   ])('gets a drill whose subscriber has a slot that is %s', async (subscriberSlot, changes, patroni) => {
     const { input, plan } = await audit(all(LOGICAL, ...changes));
-    const drills = plan.drills.filter(({ name }) => name === 'consumer-follows');
-    const [job] = await Promise.all(drills.map((drill) => prepareDrill(drill, input.stack, plan.standard, {})));
+    const drills = plan.drills.filter(({ name }) => name === 'logical-leader-kill');
+    const [job] = await Promise.all(drills.map((drill) => prepareDrill({ ...plan, drill }, {})));
     expect(job?.scenario.stack).toMatchObject({ settings: { subscriberSlot }, patroni });
     expect(job?.topology.services.at(-1)?.role).toBe('subscriber');
   });
@@ -250,7 +250,7 @@ describe('a logical slot', () => {
     ['fail', 'missed', ['lost-logical-slot']],
   ] as const)("with the subscriber's check at %s leaves a whole cluster %s", async (verdict, state, causes) => {
     const { plan } = await audit(all(LOGICAL, IGNORED));
-    const shows = (name: string) => (name === 'consumer-follows' ? { checks: { subscriber: verdict } } : {});
+    const shows = (name: string) => (name === 'logical-leader-kill' ? { checks: { subscriber: verdict } } : {});
     const drills = drillOutcomes(plan, await endingsOf(plan, shows));
     expect(objectivesOf(plan, drills).find(({ name }) => name === 'integrity')?.state).toBe(state);
     expect(diagnose(plan.warnings, harmsOf(drills)).map(({ warning }) => warning.about)).toEqual(causes);

@@ -722,7 +722,7 @@ describe('the walk of a write', () => {
   it.for([
     ['never works', [['vip', 'service', 'pg']], { kind: 'no-cluster', drill: 'switchover', sign: 'no-way-in' }],
     ['misses a leader', [['vip2', 'db2', 'db9']], { kind: 'outage', drill: 'switchover', lastsUntilHeal: true }],
-    ['needs one member', [ONE_ENDPOINT], { kind: 'outage', drill: 'dcs-member-lost', lastsUntilHeal: true }],
+    ['needs one member', [ONE_ENDPOINT], { kind: 'outage', drill: 'etcd-leader-loss', lastsUntilHeal: true }],
   ] satisfies [string, Replacement[], Partial<Observation>][])(
     'explains a twin whose way %s',
     async ([, planted, harm]) => {

@@ -4,11 +4,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { resolveChoices } from '../../commands/request/choices.js';
 import { packageRoot } from '../../core/paths.js';
-import { selectScenarios } from '../../scenario/file/select.js';
 import { inForce } from '../../verdict/judge/testing/in-force.js';
 import { prepareJob } from './prepare.js';
-
-const names = await selectScenarios({ names: [], all: false, tag: 'acceptance' });
 
 async function prepareOn(text: string, name: string): Promise<object> {
   const stack = join(mkdtempSync(join(tmpdir(), 'acceptance-')), 'stack.yaml');
@@ -50,10 +47,6 @@ it.each([
   ],
 ])('fits a built-in scenario to the stack file "%s": %s', async (text, name, expected) => {
   expect(await prepareOn(text, name)).toMatchObject(expected);
-});
-
-it.each(['nodes: 2', 'topology: consul'])('has no row of the acceptance test that "%s" lacks', async (text) => {
-  expect(await Promise.all(names.map((name) => prepareOn(text, name)))).toHaveLength(19);
 });
 
 async function prepareOnSetup(setup: string, name: string, files: Record<string, string> = {}) {

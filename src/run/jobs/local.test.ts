@@ -83,7 +83,7 @@ describe('stacks', () => {
   });
 
   it('keeps a twin after a drill that was only slow', async () => {
-    const drill = { ...usual, scenario: { ...usual.scenario, isDrill: true } };
+    const drill = { ...usual, scenario: { ...usual.scenario, isBuiltIn: true } };
     const script = [ended('fail', { 'write-outage': 'fail' }), ended('fail', { 'lost-writes': 'fail' })];
     expect(await stacksOf([drill, drill, drill], script)).toEqual([1, 1, 2]);
   });

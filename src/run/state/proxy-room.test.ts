@@ -5,7 +5,7 @@ import type { Impact } from '../../cluster/state/kind.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { ProxyRoom } from './proxy-room.js';
 
-const scenario = { name: 'host-dies', load: { writers: 4, readers: 4 } } as Scenario;
+const scenario = { name: 'leader-kill', load: { writers: 4, readers: 4 } } as Scenario;
 const UNKNOWN: ProxySlots = { name: 'lb', mayLeak: true, limits: [], whyUnknown: 'no answer in time' };
 
 function lb(taken: number, mayLeak = true, ...others: SlotLimit[]): ProxySlots[] {
@@ -17,7 +17,7 @@ describe('a run beside an HAProxy', () => {
     const room = new ProxyRoom();
     room.require(lb(50), { scenario, leavesRoom: true });
     expect(() => room.require(lb(65), { scenario, leavesRoom: true })).toThrow(
-      'host-dies has not begun, since it could fill a proxy: HAProxy on lb has 65 of 100 slots taken (global maxconn), and 48 more have to be free',
+      'leader-kill has not begun, since it could fill a proxy: HAProxy on lb has 65 of 100 slots taken (global maxconn), and 48 more have to be free',
     );
     expect(() => room.require(lb(65), { scenario })).not.toThrow();
   });

@@ -319,7 +319,7 @@ it.each([
 
 it.each([
   ['a scenario', {}, ['assertions']],
-  ['a drill', { isDrill: true }, ['assertions', 'lost-writes']],
+  ["a copy of the user's cluster", { isBuiltIn: true }, ['assertions', 'lost-writes']],
 ])('keeps some failures of %s that an error ended, but never that of the clean-up', (_what, kind, names) => {
   const checks = ['assertions', 'lost-writes', 'nothing-left-behind'].map((name) => check(name, 'fail'));
   const analysis = { facts: { aborted: { reason: 'error' } }, scenario: kind };

@@ -19,7 +19,7 @@ export function decide(finding: Finding, doubts: readonly Doubt[], isDispensable
 }
 
 /**
- * The failures that fail a run although it was aborted: any on the user's own cluster, of a cluster that did not form, or after the
+ * The failures that fail a run although it was aborted: any on the user's cluster or its copy, of a cluster that did not form, or after the
  * machine gave up, and else only the user's own test, and harm to the data that was seen.
  * A failed clean-up must not hide the error that ended the run.
  */
@@ -27,7 +27,8 @@ export function listStandingFailures({ facts: { aborted }, scenario }: Analysis,
   if (!aborted) return [];
   const failed = checks.filter(({ name, verdict }) => verdict === 'fail' && name !== 'nothing-left-behind');
   if (aborted.noCluster) return [...failed, ...checks.filter(dependsOnFiles)];
-  if (scenario.stack.project || aborted.reason === 'inconclusive') return failed;
+  const isOfUsersCluster = (scenario.isBuiltIn ?? scenario.isWorstCase ?? scenario.stack.project) !== undefined;
+  if (isOfUsersCluster || aborted.reason === 'inconclusive') return failed;
   return failed.filter((check) => check.name === 'assertions' || (aborted.reason === 'error' && isSeenHarm(check)));
 }
 

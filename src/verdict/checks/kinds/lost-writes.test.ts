@@ -80,9 +80,9 @@ describe('the bound of asynchronous replication', () => {
   });
 
   it.each([
-    ['a drill', { isDrill: true }, '++-', 1, 'fail'],
-    ['a drill that lost nothing', { isDrill: true }, '++', 1, 'pass'],
-    ['a drill with one primary', { isDrill: true }, '++-', 0, 'pass'],
+    ['a worst case', { isWorstCase: true }, '++-', 1, 'fail'],
+    ['a worst case that lost nothing', { isWorstCase: true }, '++', 1, 'pass'],
+    ['a worst case with one primary', { isWorstCase: true }, '++-', 0, 'pass'],
     ['a scenario', {}, '++-', 1, 'pass'],
   ])('does not cover what a route sent to a second primary, in %s', (_what, more, term, count, verdict) => {
     const whole = analyseFor(BOUNDED, lead([term]));

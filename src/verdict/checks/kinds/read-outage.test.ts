@@ -39,7 +39,7 @@ describe('reads that are down for 3 s, measured every 20 ms', () => {
 
 describe('reads that never come back', () => {
   const hit = (...nodes: string[]) => ({ injections: nodes.map((node) => ({ node, healing: null })) });
-  const drill = { isDrill: true };
+  const drill = { rejoin: 'eventually' } as const;
 
   it.each([
     ['just after the only replicas did', drill, {}, failReads(), 'inconclusive'],
@@ -53,7 +53,7 @@ describe('reads that never come back', () => {
   ])('%s', (_what, kind, more, run, verdict) => {
     const rejoin = { healedMs: 40_000, ms: 10_000 };
     const parts = { ...hit('patroni2', 'patroni3'), leadership: { after: 'patroni1' }, rejoin, ...more };
-    expect(readOutage.judge(replaceParts(analyse(scenario(kind), run.events()), parts)).verdict).toBe(verdict);
+    expect(readOutage.judge(replaceParts(analyse(scenario({}, kind), run.events()), parts)).verdict).toBe(verdict);
   });
 
   it('are undecided in an aborted run, and if a stall took half of that time', () => {

@@ -8,13 +8,12 @@ const failing = Object.entries(RED_CASES).flatMap(([name, cases]) => {
   return red && name !== 'nothing-left-behind' ? { name, red } : [];
 });
 
-it.for(failing)('a failure of $name stands in a drill that is killed before its tear-down', ({ name, red }) => {
+it.for(failing)('a failure of $name stands in a worst case that is killed before its tear-down', ({ name, red }) => {
   const written = red.scenario ?? scenario();
   const whole = red.history().events();
   const killedMs = whole.find((event) => event.kind === 'phase' && event.phase === 'tear-down')?.t ?? Infinity;
   const events = whole.filter(({ t }) => t < killedMs);
-  const result = judge({ ...written, isDrill: true }, events);
-  expect(result.drill?.brokenOff).toBeDefined();
-  expect(result.drill?.excused).not.toContain(name);
+  const result = judge({ ...written, isWorstCase: true }, events);
+  expect(result.aborted).toBeDefined();
   expect([result.verdict, result.checks.find((check) => check.name === name)?.verdict]).toEqual(['fail', 'fail']);
 });

@@ -24,7 +24,7 @@ it.each([
     .add({ ...write, seq: 1, startMs: LEFT_MS + answeredMs - 2, t: LEFT_MS + answeredMs, outcome: 'ok' })
     .add({ ...write, seq: 2, nth, startMs, t: startMs + 56_600, outcome: 'indeterminate', code: 'ECONNRESET' })
     .events();
-  const patient = scenario({ load: { statementTimeout: '10min' }, isDrill: true }, { hungSessions: '<= 45s' });
+  const patient = scenario({ load: { statementTimeout: '10min' }, isWorstCase: true }, { hungSessions: '<= 45s' });
   const { checks } = judge(patient, events);
   expect(checks.find(({ name }) => name === 'hung-sessions')?.verdict).toBe(isExcused ? 'pass' : 'fail');
 });
