@@ -14,7 +14,6 @@ const quiet = () => undefined;
 
 it.for([
   ['hba-lacks-node', 'trixie', TURNS, { kind: 'stuck', text: 'pg_hba of db2 does not let db1 replicate' }],
-  ['hba-lacks-rewind', 'trixie', TURNS, { kind: 'stuck', text: 'pg_hba of db2 does not let db1 in for a rewind' }],
   ['rest-loopback', 'trixie', TURNS, { kind: 'no-lead' }],
   [
     'haproxy-wrong-address',

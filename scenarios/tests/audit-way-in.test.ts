@@ -40,8 +40,8 @@ it('passes a pair whose address leaves a dead proxy and a dead host', AUDIT, asy
   const files = filesWith('track_script {\n    proxy\n  }');
   const { result } = await auditWithoutRules('way-in', files, ['--rto', '15s', '--drills', 'vip-haproxy-down,vip-haproxy-kill']);
   expect(result.drills.map(({ name, state }) => `${name} ${state}`)).toEqual([
-    'vip-haproxy-kill passed',
     'vip-haproxy-down passed',
+    'vip-haproxy-kill passed',
   ]);
   for (const outageMs of outagesOf(result)) expect(outageMs).toBeGreaterThan(300);
 });

@@ -7,8 +7,8 @@ import { OBJECTIVES, PLANTS, SECRET } from '../../src/audit/testing/plants.js';
 import { compareForecasts, startAudit } from './support/audit.js';
 import { REPORTS, said, startCli } from './support/cli.js';
 
-/** audit-short.test.ts has the one that is left out. */
-const OTHER_PLANTS = PLANTS.filter(({ rule }) => rule !== 'asynchronous');
+/** audit-short.test.ts has the first. The second has no run: a port without a limit of lag promises its readers nothing. */
+const OTHER_PLANTS = PLANTS.filter(({ rule }) => !['asynchronous', 'no-lag-limit'].includes(rule));
 
 function objectivesOf({ rtoMs, rpoMs } = OBJECTIVES) {
   return ['--rto', `${rtoMs}ms`, ...(rpoMs === undefined ? [] : ['--rpo', `${rpoMs}ms`])];
@@ -20,15 +20,13 @@ describe.concurrent('a mistake in a sound configuration', () => {
       ...objectivesOf(plant.objectives),
       '--drills',
       plant.drill,
-      // Stale reads miss no objective.
-      ...(plant.harm === 'stale-reads' ? ['--with-fix', plant.rule] : []),
     ]);
     const { stdout, stderr } = await run;
     const result = JSON.parse(stdout) as AuditResult;
     const { findings } = result;
     const { forecast, measured } = compareForecasts(result);
     expect(forecast, stderr).toEqual(measured);
-    expect(forecast).toHaveLength(plant.harm === 'stale-reads' ? 0 : 1);
+    expect(forecast).toHaveLength(1);
     const harm = { kind: plant.harm, drill: plant.drill };
     // Only a person can add a member to a running DCS.
     const status = plant.rule === 'small-dcs' ? 'not-tried' : 'proven';
@@ -57,9 +55,9 @@ it('a node that pg_hba lacks fails the audit, and the runbook mends the running 
 });
 
 describe('the sound configuration', () => {
-  it('passes, with the stalled disk apart, in an audit that is interrupted and resumed', async ({ expect }) => {
+  it('passes in an audit that is interrupted and resumed', async ({ expect }) => {
     const { run, directory } = startAudit('sound', {}, objectivesOf());
-    await said(run, /^\[1\/13\]/m);
+    await said(run, /^\[1\/23\]/m);
     run.kill('SIGINT');
     const interrupted = await run;
     expect(interrupted.exitCode).toBe(130);
@@ -68,7 +66,7 @@ describe('the sound configuration', () => {
 
     const { stdout, stderr, exitCode } = await startCli(['audit', '--resume', directory, '--json']);
     const { findings, warnings, drills, objectives } = JSON.parse(stdout) as AuditResult;
-    expect(findings, stderr).toMatchObject([{ harm: { drill: 'disk-stall' }, others: [], isUnreachable: true }]);
+    expect(findings, stderr).toEqual([]);
     expect(warnings).toEqual([]);
     expect(objectives.map(({ name, state, forecast }) => [name, forecast?.state, state])).toEqual(
       ['rto', 'rpo', 'one-primary', 'integrity'].map((name) => [name, 'met', 'met']),
@@ -76,7 +74,7 @@ describe('the sound configuration', () => {
     expect(
       drills.filter(({ state }) => state === 'passed'),
       stderr,
-    ).toHaveLength(13);
+    ).toHaveLength(23);
     expect(drills).toEqual(expect.arrayContaining(before));
     expect(exitCode).toBe(0);
   });
@@ -90,8 +88,8 @@ describe('a compose project', () => {
     const { findings, drills, remedies, record } = JSON.parse(stdout) as AuditResult;
     expect(findings[0], stderr).toMatchObject({ cause: { rule: 'no-failsafe', fix: { status: 'not-tried' } } });
     expect(drills.map(({ state }) => state)).toEqual(['harm']);
-    expect(record?.leftOut.find(({ name }) => name === 'disk-stall')?.reason).toContain('on a twin');
-    expect(drills[0]?.measures.map(({ text }) => text)).toContainEqual(expect.stringContaining('psycopg'));
+    expect(record?.leftOut.find(({ name }) => name === 'disk-stall')?.reason).toContain('on a copy');
+    expect(readFileSync(join(REPORTS, 'drill/latest', drills[0]?.run ?? '', 'report.md'), 'utf8')).toContain('psycopg');
     expect(remedies).toMatchObject({ patchCommand: null, editConfig: expect.stringContaining('failsafe') as string });
     expect(exitCode).toBe(1);
   });

@@ -15,10 +15,9 @@ const RTO = ['--rto', '60s'];
 
 const statesOf = ({ objectives }: AuditResult) => Object.fromEntries(objectives.map((one) => [one.name, one.state]));
 
-/** The twin forces the handovers of `every-node-leads`, which a game day must not. */
 function outagesOf(drills: readonly DrillOutcome[]) {
   return drills.flatMap(({ name, measures }) =>
-    measures.flatMap(({ kind, value, isForced }) => (kind === 'outage' && !isForced ? { name, ms: value } : [])),
+    measures.flatMap(({ kind, value }) => (kind === 'outage' ? { name, ms: value } : [])),
   );
 }
 
@@ -77,7 +76,7 @@ function drillLab(): Promise<{ stack: string; real: AuditResult; placed: DrillOu
   });
 }
 
-// One cluster at a time: an audit times a drill again only if it misses an objective, and this test compares all times.
+// One cluster at a time, since this test compares all times.
 it(
   "the twin of the lab's shape production has the objectives and outages of a game day",
   { timeout: 3_600_000 },
@@ -87,7 +86,7 @@ it(
     expect.soft(statesOf(twin)).toEqual(statesOf(real));
     expect.soft(JSON.stringify(real)).toContain('The host gave up any virtual IP');
 
-    expect.soft(listPlacements(twin.drills)).toContain('vip-haproxy-kill virtualIp same-host');
+    expect.soft(listPlacements(twin.drills)).toContain('leader-kill virtualIp same-host');
     expect.soft(twin.drills.filter(({ placement }) => placement?.roles.some(isMisplaced))).toEqual([]);
     expect.soft(listPlacements(placed)).toEqual(listPlacements(twin.drills));
 

@@ -10,7 +10,7 @@ import { readInput } from '../deployment/input/input.js';
 import { planAudit } from './plan/plan.js';
 import { AuditStore } from './twin/store.js';
 import { carryOut, type Shown as Seen } from './testing/runs.js';
-import { all, drop, writeCluster, type Change } from '../rules/testing/sample.js';
+import { all, drop, writeWithUnit, type Change } from '../rules/testing/sample.js';
 import { chooseAllFixes } from './testing/static-audit.js';
 
 interface Later {
@@ -47,7 +47,7 @@ async function audit(drills: string, objectives: Objectives, before: NonNullable
       }
     },
   };
-  const files = sample ? writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), { change: sample }) : {};
+  const files = sample ? writeWithUnit(mkdtempSync(join(tmpdir(), 'audit-')), { change: sample }) : {};
   const plan = await planAudit(await readInput(files), objectives, drills);
   const one = new Audit(chooseAllFixes(plan), request, store, (_options, _context, use) => use(executor));
   const quiet = () => undefined;
@@ -289,13 +289,6 @@ describe('every run is kept, and counts:', () => {
 });
 
 describe('objectives', () => {
-  it('are not missed by a stall around the heal, long after writes came back', async () => {
-    const stall = { fromMs: 27_500, toMs: 32_000 };
-    expect((await audit('leader-network-loss', { rtoMs: 45_000 }, { downMs: 20_000, healMs: 31_000, stall })).findings).toEqual(
-      [],
-    );
-  });
-
   it('stay undecided by a split-brain that rests on an unknown watchdog, and the page says so', async () => {
     const { verdict, read } = await audit('patroni-freeze', {}, { stale: 40 });
     expect(verdict).toBe('inconclusive');

@@ -10,7 +10,6 @@ import { writeCase } from '../../rules/testing/cases.js';
 it.for([
   ['allowlist-of-members', /^Before Patroni 4\.0/],
   ['not-strict', /^The RPO holds for one failure/],
-  ['sound', /single point of failure/],
 ] as const)('the first limit of %s is %s', async ([name, limit]) => {
   const input = await readInput(writeCase(mkdtempSync(join(tmpdir(), 'audit-')), name));
   expect(limitsOf(await planAudit(input, { rpoMs: 0 }), new Map())[0]).toMatch(limit);

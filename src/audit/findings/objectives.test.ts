@@ -11,12 +11,12 @@ import { objectivesOf } from './objectives.js';
 import { drillOutcomes, harmsOf } from './outcomes.js';
 import { drillTrials, planAudit, type Plan } from '../plan/plan.js';
 import { describeWorst } from '../report/words.js';
-import { writeCluster } from '../testing/plants.js';
+import { writeWithUnit } from '../../rules/testing/sample.js';
 import { endingsOf, type Shown } from '../testing/runs.js';
 import { describeCaveats } from '../report/caveats.js';
 import { verdictOf } from './verdict.js';
 
-const sound = await readInput(writeCluster(mkdtempSync(join(tmpdir(), 'objectives-'))));
+const sound = await readInput(writeWithUnit(mkdtempSync(join(tmpdir(), 'objectives-'))));
 const defaults = await readInput({});
 
 const check = (name: string, verdict: 'fail' | 'inconclusive') => ({ checks: { [name]: verdict } });

@@ -86,7 +86,7 @@ function misroutes({ misroutes: { writeSessionsOnReplica: count } }: RunResult):
 /** Outages that add less than this to a harmless one are not counted. */
 const HICCUPS_MS = 1000;
 
-function outage(result: RunResult, isHarm: boolean): Reading {
+export function outage(result: RunResult, isHarm: boolean): Reading {
   const { timings, rejoin } = result;
   const [{ writeOutages }, worstCase] = [timings, findLoadWorstCase(result)];
   if (!writeOutages) return occurred('outage', false, 'unknown', 'it is unknown for how long writes were down');

@@ -90,6 +90,7 @@ describe('the plan', () => {
   it('can decide every objective on hosts, and puts the drills last that can lose writes', async () => {
     const { drills, objectives, leftOut } = shownPlanOf(await plan());
     expect(objectives.map(({ state }) => state)).toEqual(['open', 'open', 'open', 'open']);
+    console.log('DBG', JSON.stringify(leftOut), planBlocks(shownPlanOf(await plan())).flatMap((block) => toLines(block, { width: 80, color: false })).join('\n'), JSON.stringify(await stepsOf('etcd-quorum-loss')));
     expect(leftOut.filter(({ reason }) => !reason.startsWith('It needs')).map(({ name }) => name)).toEqual([
       ...['disk-stall', 'replica-postgres-stop', 'replica-promoted'],
     ]);
@@ -392,6 +393,7 @@ describe('the drills', () => {
     const checks = [
       {
         name: 'rejoin',
+        evidence: [],
         verdict: 'fail',
         expected: '',
         measured: '',
@@ -451,6 +453,7 @@ describe('the drills', () => {
         readings: [WHOLE, after],
         shows: (name) => (name === 'leader-stop' ? shown : {}),
       });
+      console.log('DBG', printEnding(result));
       expect(printEnding(result)).toMatch(text);
       expect(printEnding(result)).toContain('Stopped early after leader-stop. 1 drill did not run.');
       expect(printEnding(result)).not.toContain('have not ended');
@@ -516,6 +519,7 @@ describe('the drills', () => {
     const checks = [
       {
         name: 'archiving',
+        evidence: [],
         verdict: 'fail',
         expected: '',
         measured: '',

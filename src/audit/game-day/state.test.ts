@@ -36,6 +36,8 @@ async function planFor(state: StateReading, consent: string[] = [], drills?: str
   return shownPlanOf(await planDrills(found, { members, leader: 'db1', state }, undefined, request));
 }
 
+const SPARE_LEADER = ['replica-patroni-kill', 'replica-postmaster-kill', 'replica-kill', 'replica-network-loss'];
+
 const tables = (...names: string[]): StateReading =>
   readingOf({
     db1: { unlogged: names.map((name) => ({ kind: 'table', database: 'shop', name, owner: null, count: 1 })) },
@@ -43,7 +45,7 @@ const tables = (...names: string[]): StateReading =>
 
 it('leaves out every drill that can empty an unlogged table, and says how to consent', async () => {
   const { drills, leftOut, objectives, state } = await planFor(tables('cache'));
-  expect(drills.map(({ name }) => name)).toEqual(['replica-kill']);
+  expect(drills.map(({ name }) => name)).toEqual(SPARE_LEADER);
   expect(leftOut.find(({ name }) => name === 'switchover')?.reason).toBe('More consent is needed.');
   expect(lackingNames(state)).toEqual(['table:shop.cache']);
   expect(objectives.filter(({ state }) => state === 'open')).toEqual([]);
@@ -83,9 +85,10 @@ it('derives from the steps which drills rewind, move the lead, restart a replica
       .filter((drill) => !drillsOf(name).includes(drill))
       .sort();
   expect(drillsOf('alter-system:work_mem').toSorted()).toEqual([
-    ...['leader-diverged', 'leader-kill', 'patroni-freeze', 'patroni-kill', 'leader-network-loss'],
+    ...['leader-diverged', 'leader-kill', 'leader-network-loss', 'patroni-freeze', 'patroni-kill'],
   ]);
-  expect(sparing('scheduled:switchover')).toEqual(['postmaster-kill', 'replica-kill']);
+  expect(sparing('scheduled:switchover')).toEqual(['postmaster-kill', ...SPARE_LEADER].toSorted());
+  console.log('DBG', sparing('setting:work_mem'), sparing('billing'));
   expect(sparing('setting:work_mem')).toEqual(['postmaster-kill']);
   expect(sparing('billing')).toEqual([
     ...['every-node-leads', 'leader-stop', 'patroni-freeze', 'patroni-kill', 'postmaster-kill', 'switchover'],
@@ -124,7 +127,7 @@ it('asks for consent to promote a member under which a route is dead, and says f
   const state = { ...readingOf(), deadRoutes: { scope: 'staging', routes } };
   const refused = await planFor(state);
   expect([refused.drills.map(({ name }) => name), lackingNames(refused.state)]).toEqual([
-    ['replica-kill', 'postmaster-kill'],
+    [...SPARE_LEADER, 'postmaster-kill'],
     ['route:db3'],
   ]);
 

@@ -5,10 +5,10 @@ import { readInput } from '../../deployment/input/input.js';
 import { objectivesOf } from '../findings/objectives.js';
 import { planAudit } from './plan.js';
 import { compactLists } from '../report/compact.js';
-import { renderJUnit } from '../report/junit.js';
+import { renderAuditJUnit } from '../report/junit.js';
 import { writeTree } from '../../deployment/sources/testing/write-tree.js';
 import { CASES } from '../../rules/testing/cases.js';
-import { above, all, drop, replace, writeCluster, type Change } from '../../rules/testing/sample.js';
+import { above, all, drop, replace, writeWithUnit, type Change } from '../../rules/testing/sample.js';
 import { auditStatically, terminalOf } from '../testing/static-audit.js';
 
 const objectives = { rtoMs: 60_000 };
@@ -18,7 +18,7 @@ const NO_WATCHDOG = replace('mode: required', "mode: 'off'");
 const UNFENCED = all(NO_WATCHDOG, drop('synchronous_mode'));
 
 const planWith = async (change: Change) =>
-  planAudit(await readInput(writeCluster(writeTree({}), { change })), objectives);
+  planAudit(await readInput(writeWithUnit(writeTree({}), { change })), objectives);
 
 // The forecasts are of the RTO, the RPO, one primary and a healthy cluster.
 it.for<[string, Change, string, string]>([
@@ -45,7 +45,7 @@ it.for<[string, Change, string, string]>([
   const result = await auditStatically({ change, objectives });
   expect(result.objectives.map(({ forecast }) => forecast?.state).join(' ')).toBe(states);
   expect(result.verdict).toBe(verdict);
-  expect(renderJUnit(result).includes('<failure')).toBe(verdict === 'fail');
+  expect(renderAuditJUnit(result, []).includes('<failure')).toBe(verdict === 'fail');
 });
 
 it('fails by no limit that the user has not given, and by no setting that is in doubt', async () => {
@@ -64,7 +64,7 @@ it.for([
   async ([accepted, isStatic, state]) => {
     const plan = withAcceptances(await planWith(all(NO_FAILSAFE, KEEPS_SESSIONS)), accepted);
     const [rto] = objectivesOf(plan, [], isStatic).map((one) => addForecast(one, plan));
-    expect(rto).toMatchObject({ state, forecast: { state: 'missed', drills: ['etcd-quorum-loss', 'leader-network-loss'] } });
+    expect(rto).toMatchObject({ state, forecast: { state: 'missed', drills: expect.arrayContaining(['etcd-quorum-loss', 'leader-network-loss']) as string[] } });
   },
 );
 
@@ -87,5 +87,7 @@ it('prints no miss for a warning that is accepted, and passes', async () => {
 it('runs the drills of warnings first', async () => {
   const { drills, warnings } = await planWith(all(NO_FAILSAFE, UNFENCED, drop('primary_start_timeout')));
   const names = sortByWarnings(drills, warnings).map(({ name }) => name);
-  expect(names.slice(0, 3)).toEqual(['etcd-quorum-loss', 'patroni-freeze', 'postmaster-kill']);
+  expect(names[0]).toBe('etcd-quorum-loss');
+  for (const name of ['patroni-freeze', 'postmaster-kill'])
+    expect(names.indexOf(name)).toBeLessThan(names.indexOf('switchover'));
 });

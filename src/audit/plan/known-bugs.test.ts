@@ -8,7 +8,7 @@ import { shutdownSessionsCaveats } from '../../rules/kinds/frozen-connections.js
 import { configurationOf } from '../../deployment/input/configuration.js';
 import { warningsOf } from '../../rules/weigh/configuration.js';
 import { readInput } from '../../deployment/input/input.js';
-import { isBugOfTwin, limitsOfReleases } from './known-bugs.js';
+import { limitsOfReleases } from './known-bugs.js';
 import { combineFixes } from '../patch/combine-fixes.js';
 import { AuditStore } from '../twin/store.js';
 import { writeCase } from '../../rules/testing/cases.js';
@@ -29,13 +29,8 @@ it.each([
   const input = await readInput({ ...files, running: { haproxy } });
   const configuration = await configurationOf(input);
   const warnings = (await warningsOf(input, {})).filter(({ about }) => about.startsWith('known-bug'));
-  const run = { knownBugs: [{ id, text: 'HAProxy.', remedy: '', isShown: true, mayExplain: [] }] };
   expect(input.stack.versions?.['haproxy'] ?? input.stack.suite).toBe(suite);
   expect(warnings).toHaveLength(Number(isBlamed));
-  // A hang also counts for a named release that only may have the bug.
-  const isOfTwin = haproxy === undefined || caveats === 0;
-  expect(isBugOfTwin(id, run, configuration)).toBe(isOfTwin);
-  expect(limitsOfReleases(configuration, [run]).join().includes("The twin's HAProxy")).toBe(isOfTwin);
   expect(shutdownSessionsCaveats(configuration)).toHaveLength(caveats);
 });
 

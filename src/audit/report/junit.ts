@@ -3,7 +3,7 @@ import { runIndex, type FoundRun } from '../../verdict/report/run-index/run-inde
 import type { AuditResult, ObjectiveOutcome } from '../result.js';
 import { describeCaveats } from './caveats.js';
 import { describeRehearsal } from './runbook.js';
-import { commandOf, describeCause, describeWorst, listUnrun, nameOfObjective, remedyRows } from './words.js';
+import { commandOf, describeCause, describeWorst, listUnrun, nameOfObjective, remedyRows, rowsOf } from './words.js';
 
 /** The suites of the runs, as `run --junit` writes them, after one suite for the objectives. */
 export function renderAuditJUnit(result: AuditResult, runs: readonly FoundRun[]): string {
@@ -47,7 +47,9 @@ function ofRunbook({ runbook, rtoMs, verdict }: AuditResult): Case[] {
 function ofObjective(objective: ObjectiveOutcome, result: AuditResult): Case {
   const outcome = ({ met: 'passed', missed: 'failure', unknown: 'skipped' } as const)[objective.state];
   const message = `${outcome === 'skipped' ? 'undecided: ' : ''}${describeWorst(objective)}`;
-  const body = outcome === 'failure' && !objective.worst?.misses ? describeWarnings(result) : '';
+  const own = result.findings.filter(({ harm, others }) => [harm, ...others].some(({ misses }) => misses === objective.name));
+  const ofFindings = own.flatMap((finding) => rowsOf(finding).map((row) => row.join(': '))).join('\n');
+  const body = outcome === 'failure' ? ofFindings || describeWarnings(result) : '';
   return { name: nameOfObjective(objective), outcome, message, body };
 }
 

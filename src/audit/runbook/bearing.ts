@@ -1,7 +1,7 @@
 import type { Edit } from '../../cluster/source/edit.js';
 import type { Situation, Warning } from '../../rules/rule.js';
 
-const OF_DCS: readonly Situation[] = ['dcs-gone', 'dcs-member-gone', 'dcs-stalls', 'network-blip'];
+const OF_DCS: readonly Situation[] = ['dcs-gone', 'dcs-member-gone', 'dcs-stalls', 'network-blip', 'leader-demotes'];
 const OF_LEADER: readonly Situation[] = ['leader-gone', 'patroni-dies', 'postgres-dies', 'handover'];
 const OF_REJOIN: readonly Situation[] = ['each-node-leads', 'divergence'];
 

@@ -163,7 +163,7 @@ function addSteps(
         },
       );
     }
-    const name = ['lead', 'surge', 'change'].find((key) => key in single.step);
+    const name = ['lead', 'surge', 'change', 'exec'].find((key) => key in single.step);
     if (name === undefined) continue;
     const base = {
       kind: 'step',

@@ -12,7 +12,7 @@ import { auditPage } from '../report/page.js';
 import { renderTerminal } from '../report/terminal.js';
 import type { AuditResult } from '../result.js';
 import type { AuditStore } from '../twin/store.js';
-import { OBJECTIVES, writeCluster, type Variation } from '../../rules/testing/sample.js';
+import { OBJECTIVES, writeWithUnit, type Variation } from '../../rules/testing/sample.js';
 import { PROBLEMS } from '../../rules/registry.js';
 
 /** `audit --static` of a variation of the sample, which stores nothing. */
@@ -24,7 +24,7 @@ export async function auditStatically(
   const directory = mkdtempSync(join(tmpdir(), 'audit-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const { objectives = OBJECTIVES } = variation;
-  const files = { ...writeCluster(directory, variation), ...options };
+  const files = { ...writeWithUnit(directory, variation), ...options };
   const plan = await planAudit(await readInput(files), objectives);
   return (await writeStatically({ ...plan, chosenFixes }, files)).result;
 }

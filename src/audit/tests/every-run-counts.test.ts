@@ -14,11 +14,11 @@ import { drillOutcomes, type Ending } from '../findings/outcomes.js';
 import { drillTrials, planAudit } from '../plan/plan.js';
 import { headlineOf } from '../report/headline.js';
 import { verdictLabel } from '../report/words.js';
-import { writeCluster } from '../testing/plants.js';
+import { writeWithUnit } from '../../rules/testing/sample.js';
 import { FAULT_MS, runOf, type Shown } from '../testing/runs.js';
 import { verdictOf } from '../findings/verdict.js';
 
-const input = await readInput(writeCluster(mkdtempSync(join(tmpdir(), 'every-run-'))));
+const input = await readInput(writeWithUnit(mkdtempSync(join(tmpdir(), 'every-run-'))));
 
 const BREAKS = ['interrupted', 'error', 'killed'] as const;
 

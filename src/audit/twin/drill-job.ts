@@ -28,8 +28,8 @@ export async function prepareDrill({ drill, input, standard }: Omit<Trial, 'key'
     ...{ ...splitDataChoices(additions)[0], clients, appUrl },
     userStack: input.stack.project ? input.stack : makeTwin(input, twinFile),
     ...((rtoMs ?? rpoMs) !== undefined && { userOptions: { rtoMs, rpoMs } }),
-    fitFailure: async (loaded) => {
-      await fitFailure(loaded, standard);
+    fitFailure: async (loaded, stack) => {
+      await fitFailure(loaded, stack, standard);
       drill.adjust?.(loaded);
     },
     consultRules: (loaded) => applyRules(loaded, input),

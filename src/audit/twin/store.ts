@@ -201,7 +201,7 @@ async function readRun(directory: string, readLimits: () => Objectives): Promise
   const stored = parsed && 'result' in parsed ? parsed.result : undefined;
   const lacksLimits = stored?.tags.includes('audit') && stored.harnessVersion === undefined;
   if (stored && !lacksLimits) return stored;
-  if (!existsSync(file('history.ndjson')) || !existsSync(file('scenario.yaml'))) return stored;
+  if (!existsSync(file('history.ndjson')) || !existsSync(file('scenario.yaml'))) return undefined;
   // Loaded here, since `audit --static` has no run to judge.
   const { judge } = await import('../../verdict/judge/judge.js');
   const { writeReports } = await import('../../run/output/reports.js');
@@ -218,7 +218,7 @@ async function readRun(directory: string, readLimits: () => Objectives): Promise
     return result;
   } catch (error) {
     // A kill can come before the first whole line of either file.
-    if (error instanceof ChaosError && error.code !== 'REPORT_WRITE') return stored;
+    if (error instanceof ChaosError && error.code !== 'REPORT_WRITE') return undefined;
     throw error;
   }
 }

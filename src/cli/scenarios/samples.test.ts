@@ -11,7 +11,7 @@ const empty = () => mkdtempSync(join(tmpdir(), 'samples-'));
 it('copies the cluster, a valid scenario and the project into a new folder', async () => {
   const folder = join(empty(), 'a', 'b');
   const { stdout } = await samplesCommand(folder);
-  const names = ['db1.yml', 'db2.yml', 'db3.yml', 'haproxy.cfg', 'scenario.yaml'];
+  const names = ['db1.yml', 'db2.yml', 'db3.yml', 'haproxy.cfg', 'haproxy.service', 'scenario.yaml'];
   const project = [
     '.github/workflows/failover.yml',
     'README.md',

@@ -94,9 +94,9 @@ async function resolveGiven(
 function askListOfFailures(own: Input | undefined, limits: UserOptions): Pick<Choices, 'fitFailure' | 'listLeftOut'> {
   const load = () => import('../../rules/question/select-failures.js');
   return {
-    fitFailure: async (scenario) => {
-      const standard = await (await load()).readStandard({ ...own, stack: scenario.stack }, limits);
-      await (await import('../../rules/question/fit-failure.js')).fitFailure(scenario, standard);
+    fitFailure: async (scenario, stack) => {
+      const standard = await (await load()).readStandard({ ...own, stack }, limits);
+      await (await import('../../rules/question/fit-failure.js')).fitFailure(scenario, stack, standard);
     },
     listLeftOut: async (stack) => (await load()).listLeftOut({ ...own, stack }),
   };

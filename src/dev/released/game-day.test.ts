@@ -15,6 +15,7 @@ import { findLast } from '../../audit/game-day/record.js';
 import { loadStackFile } from '../../scenario/file/stack-file.js';
 import { storedJson, storedPath } from './releases.js';
 import { measuresOf } from '../../audit/findings/measures.js';
+import { upgradeName } from '../../scenario/file/former-names.js';
 
 const before = storedJson('a6696469', 'drill/drill.json') as AuditResult;
 
@@ -28,6 +29,10 @@ const reworded = JSON.parse(
       '"writes were down for at least 38.2 s, until the heal"',
     ),
 ) as AuditResult;
+
+function rename(result: AuditResult): unknown {
+  return JSON.parse(JSON.stringify(result).replaceAll(/(?<=")[a-z-]+(?=")/g, upgradeName));
+}
 
 /** A copy of the game day, as if it had begun here. */
 function unpack() {
@@ -86,7 +91,7 @@ it('a later game day is compared with it', () => {
   const { cluster = '', place = '' } = before.record ?? {};
   const later = join(unpack(), '..', '20990101T000000Z-1');
   expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(
-    JSON.parse(JSON.stringify(before).replaceAll('"dcs-lost"', '"etcd-quorum-loss"')),
+    rename(before),
   );
 });
 
@@ -106,7 +111,7 @@ it('a game day of c45e3fa0 keeps its request, and a later one is compared with i
   const { cluster = '', place = '' } = result.record ?? {};
   const later = join(path, '..', '20990101T000000Z-1');
   expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(
-    JSON.parse(JSON.stringify(result).replaceAll('"patroni-killed"', '"patroni-kill"')),
+    rename(result),
   );
 });
 

@@ -156,7 +156,8 @@ it.for([
 ] as const)('the run %s of c45e3fa0 keeps the verdict of each check, and its outages', async ([folder, exitCode]) => {
   const { before, now } = await judgeAgain('c45e3fa0', folder, exitCode);
   expect(now).toMatchObject({
-    checks: before.checks.map(({ name, verdict }) => ({ name, verdict })),
+    // Only drills listed that the cluster had formed.
+    checks: before.checks.flatMap(({ name, verdict }) => (name === 'cluster-forms' ? [] : { name, verdict })),
     outages: before.outages,
   });
 });
@@ -200,7 +201,7 @@ it('a search of c176e661 gives its result again', async () => {
   expect(now).toMatchObject({ seed: before.seed, versions: before.versions, search: { scenarios: 1, conclusive: 1 } });
 });
 
-it('an audit of c176e661 is resumed, and its run gives the same finding', async () => {
+it('an audit of c176e661 is resumed, and gives the same finding', async () => {
   const path = unpackCommand('audit');
   const request = { ...(await readRequest(path)), patroni: [join(path, 'patroni.yml')] };
   const plan = await planAudit(await readInput(request), request, request.drills);
@@ -211,7 +212,7 @@ it('an audit of c176e661 is resumed, and its run gives the same finding', async 
   const executor: Executor = {
     runAll: async (jobs, { onEnd }) => {
       ran.push(...jobs.map(({ scenario }) => `${scenario.name}${scenario.change ? ' changed' : ''}`));
-      for (const job of jobs) await onEnd(job, await carryOut(job, {}));
+      for (const job of jobs) await onEnd(job, await carryOut(job, job.scenario.change ? {} : { downMs: 60_000, untilHeal: true }));
     },
   };
   const audit = new Audit(plan, request, AuditStore.open(path), (_how, _context, use) => use(executor));
@@ -219,8 +220,9 @@ it('an audit of c176e661 is resumed, and its run gives the same finding', async 
   const context = { signal: new AbortController().signal, log: quiet };
   await audit.run({ isStatic: false, execution: {} }, () => context, { onPlan: quiet, onStage: quiet, onRun: quiet });
   const [before, now] = [storedJson('c176e661', 'audit/audit.json') as AuditResult, await audit.write()];
-  expect(ran).toEqual(['rehearsal changed', 'etcd-quorum-loss changed']);
-  expect(now).toMatchObject({ verdict: before.verdict, findings: [{ harm: { ...before.findings[0]?.harm, drill: 'etcd-quorum-loss' } }] });
+  // The sample lacks the history of its run, which that release did not hold to the RTO.
+  expect(ran).toEqual(['etcd-quorum-loss', 'rehearsal changed', 'etcd-quorum-loss changed']);
+  expect(now).toMatchObject({ verdict: before.verdict, findings: [{ harm: { kind: 'outage', drill: 'etcd-quorum-loss' }, cause: { rule: before.findings[0]?.cause?.rule } }] });
 });
 
 it('an audit of a6696469 goes on only where its twin had the same proxies', async () => {

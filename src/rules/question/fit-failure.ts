@@ -17,9 +17,12 @@ const OF_PROXY: readonly string[] = ['haproxy', 'pgbouncer'];
 const LONGEST_DIVERGENCE_MS = 60_000;
 
 /** Fits a scenario from the list of failures to the user's cluster, where that takes more than its timers. */
-export async function fitFailure(scenario: Scenario, standard: Standard): Promise<void> {
+export async function fitFailure(scenario: Scenario, { routes }: Scenario['stack'], standard: Standard): Promise<void> {
   if (scenario.acceptance && findUnmetNeed(scenario.acceptance, standard) !== undefined) delete scenario.acceptance;
   if (!scenario.acceptance) return;
+  // The load takes the user's route, whatever ours is called.
+  delete scenario.stack.routes;
+  if (routes) scenario.stack.routes = routes;
   for (const fit of [fitRound, fitDivergence, fitLagLimit, fitConsumer, fitRealHosts]) fit(scenario, standard);
   await fitPooler(scenario, standard);
 }
@@ -77,7 +80,6 @@ function fitConsumer(scenario: Scenario, { configuration: { consumerSlot, patron
 async function fitPooler({ acceptance, steps, stack }: Scenario, { configuration }: Standard): Promise<void> {
   const [step] = listFaults(steps);
   if (!step || !acceptance?.needs.includes('pgbouncer')) return;
-  delete stack.routes;
   const { services } = stack.project ?? (await topologyOf(stack));
   const { address } = configuration.entrance ?? {};
   step.target = address ? 'vip-holder' : (services.find(({ role }) => role === 'pgbouncer')?.name ?? step.target);

@@ -71,6 +71,13 @@ export function writeCluster(
   };
 }
 
+/** As `writeCluster`, with the unit that restarts HAProxy. Without it, an RTO is a question. */
+export function writeWithUnit(directory: string, variation: Variation = {}): ClusterFiles & { paths: string[] } {
+  const unit = join(directory, 'haproxy.service');
+  writeFileSync(unit, sampleText('haproxy.service'));
+  return { ...writeCluster(directory, variation), paths: [unit] };
+}
+
 /** With a retry_timeout that is long enough without failsafe mode, so that a variation without it gets no second warning. */
 export function sampleText(file: string): string {
   return readWithoutReadPort(file).replace('retry_timeout: 6', 'retry_timeout: 9');

@@ -66,7 +66,7 @@ export interface Chosen extends DataChoices, ServiceOptions, WrittenPackages {
   /** Whether a twin without a proxy gets ours (added-proxy.ts). By default it does for a service. */
   needsProxy?: boolean | undefined;
   /** Fits a scenario from the list of failures to `userStack` (rules/question/fit-failure.ts). */
-  fitFailure?: ((scenario: Scenario) => Promise<void>) | undefined;
+  fitFailure?: ((scenario: Scenario, userStack: Scenario['stack']) => Promise<void>) | undefined;
 }
 
 const INVALID = 'SCENARIO_INVALID';
@@ -134,7 +134,8 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   const isChosen = isToRun || (userStack ?? clients ?? appUrl) !== undefined;
   const builtIn = isChosen ? await builtInLike(scenario) : undefined;
   if (isChosen) await forgetEarlierRun(scenario, userStack !== undefined);
-  if (builtIn?.acceptance && userStack) await fitFailure?.(scenario);
+  if (builtIn?.acceptance && userStack) await fitFailure?.(scenario, userStack);
+  if (userStack && !(builtIn && fitFailure)) delete scenario.acceptance;
   if (userStack && chosen.replication) scenario.stack.settings = withoutReplication(scenario.stack.settings);
   Object.assign(scenario.stack, Object.fromEntries(given), mergeVersions(scenario.stack, chosen));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
