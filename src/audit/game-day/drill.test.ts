@@ -90,13 +90,14 @@ describe('the plan', () => {
   it('can decide every objective on hosts, and puts the drills last that can lose writes', async () => {
     const { drills, objectives, leftOut } = shownPlanOf(await plan());
     expect(objectives.map(({ state }) => state)).toEqual(['open', 'open', 'open', 'open']);
-    console.log('DBG', JSON.stringify(leftOut), planBlocks(shownPlanOf(await plan())).flatMap((block) => toLines(block, { width: 80, color: false })).join('\n'), JSON.stringify(await stepsOf('etcd-quorum-loss')));
     expect(leftOut.filter(({ reason }) => !reason.startsWith('It needs')).map(({ name }) => name)).toEqual([
       ...['disk-stall', 'replica-postgres-stop', 'replica-promoted'],
+      // The hosts of the nodes carry the DCS too.
+      ...['replicas-dcs-cut', 'leader-etcd-cut', 'dcs-returns-to-replicas'],
     ]);
     const first = drills.findIndex(({ canLoseWrites }) => canLoseWrites);
     expect(drills.slice(first).map(({ name, canLoseWrites }) => canLoseWrites && name)).toEqual([
-      ...['patroni-kill', 'leader-etcd-cut', 'dcs-returns-to-replicas', 'leader-kill', 'leader-diverged', 'leader-network-loss', 'patroni-freeze'],
+      ...['patroni-kill', 'leader-kill', 'leader-diverged', 'leader-network-loss', 'patroni-freeze'],
     ]);
     expect(drills[first - 1]).toMatchObject({ name: 'etcd-quorum-loss', outageMs: null });
   });
@@ -194,7 +195,7 @@ describe('the plan', () => {
 
   it('holds a fault beyond the objective only while writes are down', async () => {
     expect(await stepsOf('etcd-quorum-loss')).toMatchObject([
-      { hold: { ms: 48_000 } },
+      { hold: { ms: 49_000 } },
       { whileDown: true },
       { heal: 'all' },
     ]);
@@ -202,7 +203,7 @@ describe('the plan', () => {
 
   it.each([
     [45_000, /etcd-quorum-loss .* ≤ 77 s +≤ 1\d\d s +kept/, /etcd-leader-loss .* ≤ 77 s +none/],
-    [300_000, /etcd-quorum-loss .* ≤ 330 s +≤ 3[6-9]\d s +kept/, /leader-network-loss .* ≤ 610 s +≤ \d\d s/],
+    [300_000, /etcd-quorum-loss .* ≤ 330 s +≤ 3[6-9]\d s +kept/, /leader-network-loss .* ≤ 330 s +≤ \d\d s/],
   ])('says how long each fault and outage can last with an RTO of %i ms', async (rtoMs, ...rows) => {
     const blocks = planBlocks(shownPlanOf(await plan({}, { rtoMs })));
     const text = blocks.flatMap((block) => toLines(block, { width: 80, color: false })).join('\n');
@@ -213,7 +214,7 @@ describe('the plan', () => {
   });
 
   it('keeps the DCS away until a leader in failsafe mode would have been seen to give up', async () => {
-    expect((await stepsOf('etcd-quorum-loss', { settings: { failsafeMode: true } }))?.[0]).toMatchObject({ hold: { ms: 48_000 } });
+    expect((await stepsOf('etcd-quorum-loss', { settings: { failsafeMode: true } }))?.[0]).toMatchObject({ hold: { ms: 49_000 } });
   });
 
   it('lets failsafe mode end before a drill that needs an election', async () => {

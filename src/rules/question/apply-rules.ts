@@ -22,6 +22,7 @@ import { formQuestion, type Question } from './question.js';
 import { findFailoverWaitMs } from './durations.js';
 import { listSettingLines } from './setting-lines.js';
 import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
+import { outlastRtoOnCluster } from './fit-failure.js';
 
 /**
  * Adds to a scenario what the rules know about the user's cluster: the warnings and doubts that concern its failure, and
@@ -39,6 +40,7 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
     untested: [...(await listUnsaved(scenario, read.stack)), ...listUntested(question), ...listProxyRemarks(question)],
     accepted: listAccepted(question),
   };
+  if (scenario.stack.project) outlastRtoOnCluster(scenario, question.standard);
   // On a real cluster, each move would be one more switchover.
   if (scenario.isWorstCase && !scenario.stack.project) arrangeWorstCase(question);
 }

@@ -88,8 +88,7 @@ async function fitPooler({ acceptance, steps, stack }: Scenario, { configuration
 
 /** On a real cluster, the real supervisor decides when a killed program returns, and a host dies with all its programs. */
 function fitRealHosts(scenario: Scenario, standard: Standard): void {
-  const { configuration, objectives } = standard;
-  const { patroni, entrance } = configuration;
+  const { patroni, entrance } = standard.configuration;
   const [{ project }, [step]] = [scenario.stack, listFaults(scenario.steps)];
   if (!project || !step) return;
   scenario.failoverTimeout ??= lasting(findFailoverWaitMs(standard));
@@ -100,9 +99,13 @@ function fitRealHosts(scenario: Scenario, standard: Standard): void {
     setLimits(scenario, { leader: 'any', timeline: 'any', lostWrites: { sync: 0, async: 'bounded' } });
   if (step.target === 'active-haproxy' && runsElsewhere(project))
     Object.assign(step, { fault: 'process', process: 'haproxy', signal: 'kill' });
-  // A heal must not end an outage in the cluster's place, so the fault lasts while writes are down, beyond the RTO.
-  const moreMs = step.hold instanceof Duration ? holdMs(configuration, objectives) - step.hold.ms : 0;
-  const isSole = listFaults(scenario.steps).length === 1;
-  if (isSole && moreMs > 0 && (isLasting(step) || scenario.acceptance?.needs.some((need) => OF_PROXY.includes(need))))
-    scenario.steps.splice(1, 0, stepSchema.parse({ wait: lasting(moreMs).text, whileDown: true }));
+}
+
+/** A heal must not end an outage in a real cluster's place, so a sole fault lasts while writes are down, beyond the RTO. */
+export function outlastRtoOnCluster({ acceptance, steps }: Scenario, { configuration, objectives }: Standard): void {
+  const [step, other] = listFaults(steps);
+  if (!acceptance || !step || other || !(step.hold instanceof Duration)) return;
+  const moreMs = holdMs(configuration, objectives) - step.hold.ms;
+  if (moreMs > 0 && (isLasting(step) || acceptance.needs.some((need) => OF_PROXY.includes(need))))
+    steps.splice(1, 0, stepSchema.parse({ wait: lasting(moreMs).text, whileDown: true }));
 }
