@@ -5,6 +5,7 @@ import { isUpperLimit, type Comparison } from '../../../core/comparison.js';
 import { formatDuration, plural } from '../../../core/units.js';
 import type { ConnectAttempt, EffectiveConfig, ProxyServer, UntimedConnect } from '../../../history/events.js';
 import { configOn, isProxyOf, routeOf } from '../../../history/route.js';
+import type { Expect, Limit } from '../../model/limit.js';
 import type { Analysis } from '../analysis.js';
 import { formatList } from '../../../core/words.js';
 import type { Facts } from '../events/facts.js';
@@ -95,13 +96,23 @@ export interface Hang {
   /** What its router does by design, if it began while a node was silent. */
   why: string | undefined;
   isStranded: boolean;
-  /** It waited at a silent server, until the router dropped that. */
-  awaitedDrop?: true;
 }
 
-/** The RTO, which limits the wait of such a connection too. Undefined without one, and for one of 0. */
+/**
+ * What is expected of connections without a timeout: the scenario's `hungSessions`, or else the RTO. Undefined if they
+ * are not judged. `writeOutage` is the limit in force on the write outage.
+ */
+export function findConnectionExpectation(
+  { hungSessions }: Expect,
+  writeOutage: Limit | undefined,
+): Expect['hungSessions'] {
+  if (hungSessions !== undefined || !writeOutage?.isOption) return hungSessions;
+  return isUpperLimit(writeOutage.bound) ? writeOutage.bound : 'with-outage';
+}
+
+/** The limit on the wait of such a connection. Undefined without one, and for one of 0. */
 export function findConnectionLimit({ scenario, limits }: Analysis): Comparison | undefined {
-  const limit = scenario.expect.hungSessions ?? (limits.writeOutage?.isOption && limits.writeOutage.bound);
+  const limit = findConnectionExpectation(scenario.expect, limits.writeOutage);
   return isUpperLimit(limit) && limit.value > 0 ? limit : undefined;
 }
 
@@ -143,7 +154,7 @@ function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
   const seen = { id, record: wait, route: record.name, where, afterMs: t - back.t, isStranded };
   if (isStranded) return { ...seen, freeze: undefined, why: STRANDED };
   if (!freeze && isEndedByDrop(attempt, config, facts))
-    return { ...seen, freeze, why: `${router.title} had not yet dropped a silent server`, awaitedDrop: true };
+    return { ...seen, freeze, why: `${router.title} had not yet dropped a silent server` };
   return { ...seen, freeze, why: isInFault ? router.whyHangs : undefined };
 }
 
