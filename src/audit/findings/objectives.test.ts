@@ -259,7 +259,7 @@ describe('a warning that rests on an assumption', () => {
     ['does not excuse a certain one', [{ ...warning, restsOn }, warning], { 'leader-kill': { lost: 3 } }, 'rpo missed'],
   ])('%s', async ([, warnings, runs, state]) => {
     const plan = await planAudit(sound, { rpoMs: 0 });
-    const { unmet, objectives } = await judgedBy({ ...plan, warnings, standard: { ...plan.standard, warnings } }, runs);
+    const { unmet, objectives } = await judgedBy({ ...plan, warnings }, runs);
     expect(unmet).toEqual([state]);
     expect(objectives.some(({ reason }) => reason?.includes(restsOn.option))).toBe(state.endsWith('unknown'));
   });

@@ -69,7 +69,7 @@ export async function planAudit(input: Input, objectives: Objectives, only?: str
     (one) => listDrills(input.stack, one),
   );
   const untested = markAgreed(standard.untested ?? [], alternatives);
-  return { input, standard: { ...standard, untested, alternatives, warnings }, warnings, ...chosen };
+  return { input, standard: { ...standard, untested, alternatives }, warnings, ...chosen };
 }
 
 /** @throws UsageError for a name that no rule has. */

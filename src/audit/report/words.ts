@@ -113,7 +113,7 @@ export function describeFigure(worst: Observation): string {
 }
 
 /** "79 writes lost" */
-export function describeBriefly({ kind, short, text, unit }: Measure): string {
+function describeBriefly({ kind, short, text, unit }: Measure): string {
   return unit === 'times' ? text : [short, COUNTED[kind]].filter(Boolean).join(' ');
 }
 

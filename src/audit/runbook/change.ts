@@ -51,7 +51,6 @@ export async function planChange(
   const standard = {
     ...(await standardOf(changedInput, objectives)),
     untested,
-    warnings: combined.warnings,
   };
   const warningsAfter = combined.warnings.filter(({ isGuess }) => !isGuess);
   return {

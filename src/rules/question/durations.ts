@@ -4,13 +4,9 @@ import { beyondRtoMs } from '../../verdict/checks/limits/objectives.js';
 import type { Objectives } from '../rule.js';
 import type { Standard } from '../weigh/standard.js';
 
-export function beyondObjectiveMs({ rtoMs }: Objectives): number {
-  return beyondRtoMs(rtoMs);
-}
-
 /** Whatever Patroni does about a fault, it has done by then. An outage begins within ttl, and outlasts the objective. */
 export function holdMs({ patroni }: Configuration, objectives: Objectives): number {
-  return Math.max(findReactionMs(patroni), patroni.ttlMs + beyondObjectiveMs(objectives));
+  return Math.max(findReactionMs(patroni), patroni.ttlMs + beyondRtoMs(objectives.rtoMs));
 }
 
 /** A failover that has not come by then does not come, or misses the RTO anyway. */

@@ -96,6 +96,5 @@ function byRole(input: Input, setting: Setting | Edit): (Setting & { of: 'node' 
 
 export async function standardOf(input: Input, objectives: Objectives): Promise<Standard> {
   const configuration = await configurationOf(input);
-  const ofTwin = { untested: explainUntested(input, objectives), whyNoAddress: input.whyNoAddress };
-  return { configuration, promises: promisesOf(configuration), objectives, ...ofTwin };
+  return { configuration, promises: promisesOf(configuration), objectives, untested: explainUntested(input, objectives) };
 }

@@ -1,7 +1,7 @@
 import type { NextStep } from '../../cluster/source/origin.js';
 import type { Change, ClusterPart } from '../../cluster/topology/changes.js';
 import type { Configuration, Promises } from '../../verdict/hazards/promises.js';
-import type { Objectives, Warning } from '../rule.js';
+import type { Objectives } from '../rule.js';
 
 export type ObjectiveName = 'rto' | 'rpo' | 'one-primary' | 'integrity';
 
@@ -37,10 +37,6 @@ export interface Standard {
   untested?: readonly Untested[];
   /** Only of a twin: the objectives whose result depends on an unknown with few values. */
   alternatives?: readonly Alternatives[];
-  /** Only of a twin: a harm decides nothing if the warning that explains it rests on an assumption. */
-  warnings?: readonly Warning[];
-  /** Why the twin runs without the user's virtual IP. */
-  whyNoAddress?: string | undefined;
 }
 
 /** A difference between the cluster and its twin that leaves objectives undecided, unless the user accepts it. */

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { storedJson } from '../../dev/released/releases.js';
-import { upgradeExcused } from './upgrade-drill.js';
 import { upgradeResult, type StoredResult } from './upgrade-result.js';
 import { hasFailedOnBusyMachine, isExplainedByMachine } from '../checks/turning-doubts.js';
 
@@ -87,16 +86,16 @@ it("gives a drill's own checks and figures to the ordinary checks and records", 
   expect(result.checks).toEqual([
     { name: 'write-outage', verdict: 'fail' },
     { name: 'leader', verdict: 'inconclusive' },
-    { name: 'rejoin', verdict: 'fail' },
+    { name: 'rejoin', verdict: 'inconclusive' },
   ]);
-  expect(result.drill).toEqual({ excused: ['rejoin'] });
+  expect(result).not.toHaveProperty('drill');
   expect(result.outages).toMatchObject([{ kind: 'route', end: 'endless' }]);
 });
 
 it.each([
-  ['fail', []],
-  ['error', ['rejoin']],
-])('a drill that was broken off as a %s, and lists no excused checks, excuses %j', (verdict, excused) => {
+  ['fail', 'fail'],
+  ['error', 'inconclusive'],
+])('a drill that was broken off as a %s, and lists no excused checks, has a check that is %s', (verdict, ofCheck) => {
   const result = { ...first, verdict, checks: [{ name: 'rejoin', verdict: 'fail' }], drill: { brokenOff: 'error' } };
-  expect(upgradeExcused(result).drill?.excused).toEqual(excused);
+  expect(upgradeResult(result)).toMatchObject({ checks: [{ verdict: ofCheck }], aborted: { cause: 'error' } });
 });

@@ -4,10 +4,10 @@ import { formatObjective, type UserOptions } from '../../../scenario/file/user-o
 import type { Check } from '../result.js';
 import type { Expect, Limit } from '../../model/limit.js';
 
-/** `--rto` and `--rpo` as expectations, for the drills of an audit and for any other run. */
+/** `--rto` and `--rpo` as expectations. */
 
 /** The limit that an RTO puts on an outage, and on the time for which a client or a session cannot write. */
-export function limitOutage(rtoMs: number): Comparison {
+function limitOutage(rtoMs: number): Comparison {
   return new Comparison('<=', Math.ceil(rtoMs), `<= ${formatObjective(rtoMs)}${rtoMs === 0 ? 's' : ''}`, '--rto');
 }
 
