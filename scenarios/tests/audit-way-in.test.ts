@@ -38,7 +38,12 @@ const outagesOf = ({ drills }: AuditResult): (number | undefined)[] =>
 
 it('passes a pair whose address leaves a dead proxy and a dead host', AUDIT, async () => {
   const files = filesWith('track_script {\n    proxy\n  }');
-  const { result } = await auditWithoutRules('way-in', files, ['--rto', '15s', '--drills', 'vip-haproxy-down,vip-haproxy-kill']);
+  const { result } = await auditWithoutRules('way-in', files, [
+    '--rto',
+    '15s',
+    '--drills',
+    'vip-haproxy-down,vip-haproxy-kill',
+  ]);
   expect(result.drills.map(({ name, state }) => `${name} ${state}`)).toEqual([
     'vip-haproxy-down passed',
     'vip-haproxy-kill passed',

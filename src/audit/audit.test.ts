@@ -92,7 +92,12 @@ describe('a fix for an outage beyond the objective', () => {
   });
 
   it('is not claimed within the spread, even where it meets the objective', async () => {
-    const { findings } = await audit('leader-kill', { rtoMs: 30_000 }, { downMs: 30_400 }, { after: { downMs: 29_600 } });
+    const { findings } = await audit(
+      'leader-kill',
+      { rtoMs: 30_000 },
+      { downMs: 30_400 },
+      { after: { downMs: 29_600 } },
+    );
     expect(findings[0]?.cause?.fix?.status).toBe('within-spread');
   });
 
@@ -145,7 +150,8 @@ describe('a fix must not break what passed:', () => {
   const sample = all(drop('failsafe_mode'), drop('synchronous_mode_strict'));
   const objectives = { rtoMs: 45_000, rpoMs: 0 };
   const sound = { downMs: 1000 };
-  const lacksFailsafe = (name: string): Seen => (name === 'etcd-quorum-loss' ? { downMs: 60_000, untilHeal: true } : sound);
+  const lacksFailsafe = (name: string): Seen =>
+    name === 'etcd-quorum-loss' ? { downMs: 60_000, untilHeal: true } : sound;
   const changed = (batches: string[][]) => batches.flat().filter((name) => name.endsWith('changed'));
 
   it('the drills on which a setting bears run again, and the rehearsal does not wait for the first', async () => {
@@ -167,7 +173,9 @@ describe('a fix must not break what passed:', () => {
       ...['met met', 'met met', 'met met'],
     ]);
     for (const file of ['report.md', 'runbook.md'])
-      expect(page.read(file)).toMatch(/RTO 45 s +\|.*missed.*etcd-quorum-loss +\|.*met.*\n.*RPO 0.*but for cancelled commits/);
+      expect(page.read(file)).toMatch(
+        /RTO 45 s +\|.*missed.*etcd-quorum-loss +\|.*met.*\n.*RPO 0.*but for cancelled commits/,
+      );
     expect(page.verdict).toBe('fail');
   });
 
@@ -240,7 +248,12 @@ describe('a drill without a result', () => {
 
   it('hides no versions, and is the only one to run when the audit is resumed', async () => {
     const { store } = await audit('etcd-quorum-loss', {}, { downMs: 0 });
-    const open = await audit('leader-kill,etcd-quorum-loss', {}, { brokenOff: 'inconclusive', isEarly: true }, { store });
+    const open = await audit(
+      'leader-kill,etcd-quorum-loss',
+      {},
+      { brokenOff: 'inconclusive', isEarly: true },
+      { store },
+    );
     expect(open.versions).toMatchObject({ patroni: '4.0.4' });
     expect((await audit('leader-kill,etcd-quorum-loss', {}, {}, { store })).batches).toEqual([['leader-kill']]);
   });
@@ -295,11 +308,12 @@ describe('objectives', () => {
     expect(read('report.md')).toContain('whether the hosts have a watchdog');
   });
 
-  it.for([
-    ['leader-kill', 10_000, { downMs: 35_000 }],
-  ] as const)('that no setting reaches are called so: %s', async ([name, rtoMs, seen]) => {
-    expect((await audit(name, { rtoMs }, seen)).findings).toMatchObject([{ isUnreachable: true }]);
-  });
+  it.for([['leader-kill', 10_000, { downMs: 35_000 }]] as const)(
+    'that no setting reaches are called so: %s',
+    async ([name, rtoMs, seen]) => {
+      expect((await audit(name, { rtoMs }, seen)).findings).toMatchObject([{ isUnreachable: true }]);
+    },
+  );
 
   it('are neither met nor missed by an outage that a busy machine may explain', async () => {
     const { verdict, findings } = await audit('leader-kill', { rtoMs: 45_000 }, { downMs: 60_000, isBusy: true });
@@ -307,17 +321,23 @@ describe('objectives', () => {
   });
 });
 
-
 it('a busy machine does not reject a fix whose gain it may have hidden', async () => {
   const spoil: Seen['spoil'] = (history) => history.machine({ from: 1000, to: 60_000 });
-  const page = await audit('leader-kill', { rtoMs: 30_000 }, { downMs: 45_000 }, { after: { downMs: 45_000, ttlMs: 42_500, spoil } });
+  const page = await audit(
+    'leader-kill',
+    { rtoMs: 30_000 },
+    { downMs: 45_000 },
+    { after: { downMs: 45_000, ttlMs: 42_500, spoil } },
+  );
   expect([page.findings[0]?.cause?.fix?.status, page.fixes.includes('slow-failover')]).toEqual(['not-tried', true]);
 });
 
 it('the page and JUnit are those of its runs, under the objectives, and name the cluster as a copy', async () => {
   const shows = (name: string): Seen => (name === 'leader-kill' ? { downMs: 1000, lost: 3 } : { downMs: 1000 });
   const { read } = await audit('host-dies,switchover', { rtoMs: 45_000, rpoMs: 0 }, shows, { sample: all() });
-  expect(read('report.html')).toMatch(/a copy of shop[^]*RPO 0[^]*class="costs"[^]*id="finding-1"[^]*id="open"[^]*id="runs-1"/);
+  expect(read('report.html')).toMatch(
+    /a copy of shop[^]*RPO 0[^]*class="costs"[^]*id="finding-1"[^]*id="open"[^]*id="runs-1"/,
+  );
   expect(read('junit.xml').match(/(?<=<testsuite name=")[^"]+/g)).toEqual(['audit', 'leader-kill', 'switchover']);
   for (const file of ['report.html', 'junit.xml', 'audit.json']) expect(read(file)).not.toContain('host-dies');
 });

@@ -205,7 +205,8 @@ export class Audit {
         const { state, measures } = outcomeOf(trial.drill, { trial, runs });
         // A failure stands, but the other objectives need a run that came to its end. No repeat answers a question.
         const isCutShort = result.aborted !== undefined && !result.noCluster && state !== 'skipped';
-        const isInDoubt = state !== 'harm' && !result.questions?.length && measures.some(({ doubt }) => doubt !== undefined);
+        const isInDoubt =
+          state !== 'harm' && !result.questions?.length && measures.some(({ doubt }) => doubt !== undefined);
         return { isOpen: isCutShort || isInDoubt || state === 'error', text: describeRun(result) };
       };
       return unlessRefused(prepare(trial), { key: trial.key, take }, (refusal) => {
@@ -268,4 +269,3 @@ function subjectOf(request: AuditRequest): string {
   const sources = [...namesOfPlace(request), url ?? [], files.map((path) => basename(path))].flat();
   return sources.length === 0 ? DEFAULT_SUBJECT : [...new Set(sources)].join(', ');
 }
-

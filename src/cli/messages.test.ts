@@ -37,7 +37,6 @@ describe('an unknown name', () => {
   ])('of a scenario, %s, leads to the right one', async (name, suggestion) => {
     await expect(findScenario(name)).rejects.toThrow(suggestion);
   });
-
 });
 
 describe('a file of another kind', () => {

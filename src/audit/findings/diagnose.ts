@@ -34,7 +34,11 @@ function findOrder({ drill }: Observation): number {
 }
 
 /** Returns the warning that explains a harm, or the one of `harms` from which it follows. */
-function findCause(harm: Observation, harms: readonly Observation[], warnings: readonly Warning[]): Warning | undefined {
+function findCause(
+  harm: Observation,
+  harms: readonly Observation[],
+  warnings: readonly Warning[],
+): Warning | undefined {
   const origin = harms.find(({ kind, drill }) => kind === harm.follows && drill === harm.drill);
   return (origin && causesOf(origin, warnings)[0]) ?? causesOf(harm, warnings)[0];
 }
@@ -46,10 +50,10 @@ export function unexplained(harms: readonly Observation[], diagnoses: readonly D
 /** Asks the judge which mistakes can have done a harm. */
 function causesOf(harm: Observation, warnings: readonly Warning[]): Warning[] {
   const suspects = warnings.map((warning) => ({
-      ...warning,
-      warning,
-      symptoms: warning.symptoms?.filter((one) => showsIn(harm, one)) ?? [],
-    }));
+    ...warning,
+    warning,
+    symptoms: warning.symptoms?.filter((one) => showsIn(harm, one)) ?? [],
+  }));
   return listSuspects(toSeen(harm), suspects).map(({ warning }) => warning);
 }
 

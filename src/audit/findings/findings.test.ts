@@ -24,7 +24,16 @@ const plan = await planAudit(await readInput(writeCluster(mkdtempSync(join(tmpdi
 
 function drillsWith(logLine?: string) {
   const measures = [{ ...occurred('stuck', true, 'stays out', 'db1 did not follow db2'), isHarm: true, logLine }];
-  return [{ name: 'every-node-leads' as const, title: '', situations: ['each-node-leads'] as const, state: 'harm' as const, run: 'run', measures }];
+  return [
+    {
+      name: 'every-node-leads' as const,
+      title: '',
+      situations: ['each-node-leads'] as const,
+      state: 'harm' as const,
+      run: 'run',
+      measures,
+    },
+  ];
 }
 
 const findingsOf = (logLine?: string) => conclude(plan, drillsWith(logLine), new Map()).findings;
@@ -114,18 +123,14 @@ describe('a cause can produce its harm:', async () => {
     const work = [{ kind: 'crash-recovery' as const, node: 'patroni1', fromMs: 7000, ms, bytes: 1 }];
     const data = { databaseBytes: 1, walBytesPerSecond: 1, walToReplayBytes: 1, maxWalSize: '1GB', work };
     const waiting = await planWith(drop('primary_start_timeout'));
-    expect((await concluded(waiting, 'postmaster-kill', { downMs: 60_000, other: { data } })).causes).toEqual([
-      rule,
-    ]);
+    expect((await concluded(waiting, 'postmaster-kill', { downMs: 60_000, other: { data } })).causes).toEqual([rule]);
   });
 
   it('the timers explain no outage beyond their bound', async () => {
     const sound = await planWith();
     expect(await concluded(sound, 'leader-kill', { downMs: 120_000 })).toMatchObject({
       causes: [undefined],
-      said: [
-        ['The run', expect.stringMatching(/^Writes were down for 2 min 00 s, but .*45/)],
-      ],
+      said: [['The run', expect.stringMatching(/^Writes were down for 2 min 00 s, but .*45/)]],
     });
   });
 });

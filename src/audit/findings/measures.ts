@@ -27,7 +27,8 @@ function listHarms({ name, harms }: Check, { leader }: RunResult): readonly Harm
   if (name === 'clients') return ['hang', 'loss'];
   if (name === 'readers-leave') return ['stale-reads'];
   if (name === 'read-only') return ['split-brain'];
-  if (hasTag(name, 'course')) return [leader.timelineBefore === leader.timelineAfter ? 'outage' : 'failover', 'failover'];
+  if (hasTag(name, 'course'))
+    return [leader.timelineBefore === leader.timelineAfter ? 'outage' : 'failover', 'failover'];
   return [hasTag(name, 'write-outage') ? 'outage' : (findDefinition(name)?.harm ?? 'failed-check')];
 }
 
@@ -60,7 +61,10 @@ function findObjective({ kind, sign }: Measure): Measure['misses'] {
 function measureChecks(result: RunResult): Measure[] {
   // The objectives ask the rules themselves, and `machine` only repeats which other checks are in doubt.
   const checks = result.checks.filter(({ name }) => name !== 'configuration' && name !== 'machine');
-  const kinds = new Set([...(Object.keys(LOOKED_FOR) as HarmKind[]), ...checks.flatMap((one) => listHarms(one, result))]);
+  const kinds = new Set([
+    ...(Object.keys(LOOKED_FOR) as HarmKind[]),
+    ...checks.flatMap((one) => listHarms(one, result)),
+  ]);
   return [...kinds].flatMap((kind): Measure[] => {
     const failures = checks.filter((check) => hasFound(check, kind, result));
     const shown = kind === 'failed-check' ? failures : [tellingCheck('fail', failures) ?? []].flat();
@@ -69,8 +73,11 @@ function measureChecks(result: RunResult): Measure[] {
         readHarm(kind, result, check).map((one) => ({ reason: describeFailure(check, result), ...one, isHarm: true })),
       );
     const needed = LOOKED_FOR[kind];
-    const open = checks.find((one) => isDoubt(one) && (hasTag(one.name, 'measurement') || listHarms(one, result).includes(kind)));
-    const doubt = needed && !findCheck(checks, needed) ? `The run has no check ${needed}.` : open && (open.reason ?? open.name);
+    const open = checks.find(
+      (one) => isDoubt(one) && (hasTag(one.name, 'measurement') || listHarms(one, result).includes(kind)),
+    );
+    const doubt =
+      needed && !findCheck(checks, needed) ? `The run has no check ${needed}.` : open && (open.reason ?? open.name);
     return readHarm(kind, result).map((one) => ({ ...one, isHarm: false, ...(doubt && { doubt }) }));
   });
 }

@@ -37,7 +37,9 @@ async function judged(runs: Runs, objectives: Objectives = STRICT, input = sound
 
 async function judgedBy(plan: Plan, runs: Runs) {
   const foretold = (name: string) =>
-    plan.drills.find((one) => one.name === name)?.isSurvived ? {} : { downMs: 30_000, untilHeal: name === 'etcd-quorum-loss' };
+    plan.drills.find((one) => one.name === name)?.isSurvived
+      ? {}
+      : { downMs: 30_000, untilHeal: name === 'etcd-quorum-loss' };
   const drills = drillOutcomes(plan, await endingsOf(plan, (name) => runs[name] ?? foretold(name)));
   const all = objectivesOf(plan, drills);
   const page = { state: 'complete' as const, subject: '', objectives: all, drills, findings: [], warnings: [] };
@@ -179,7 +181,6 @@ describe('every node leads', () => {
     const { unmet } = await judged({ 'every-node-leads': { lost: 3, downMs: 50_000 } });
     expect(unmet).toEqual(expect.arrayContaining(['rto missed', 'rpo missed']));
   });
-
 });
 
 describe('a drill goes beyond the objective', () => {

@@ -16,13 +16,7 @@ import { sentence } from '../../core/words.js';
 
 /** Without a limit, the RTO is listed only where an outage without an end misses it, or may have. */
 function isListed({ name, limit, state, doubtedBy, alternatives }: ObjectiveOutcome): boolean {
-  return (
-    name !== 'rto' ||
-    limit !== null ||
-    state === 'missed' ||
-    !!doubtedBy ||
-    alternatives !== undefined
-  );
+  return name !== 'rto' || limit !== null || state === 'missed' || !!doubtedBy || alternatives !== undefined;
 }
 
 /** `isStatic`: no drill will run, so a warning that is certain to miss an objective decides. */
@@ -51,7 +45,9 @@ function decide(plan: Plan, drills: readonly DrillOutcome[], isStatic = false): 
   const counting = observationsOf(drills);
   return OBJECTIVES.map((name): ObjectiveOutcome => {
     const limitMs = limits[name];
-    const seen = counting.filter(({ kind, value, misses }) => (misses ? misses === name : HARMS_OF[name].includes(kind) && value > 0));
+    const seen = counting.filter(({ kind, value, misses }) =>
+      misses ? misses === name : HARMS_OF[name].includes(kind) && value > 0,
+    );
     const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byMiss : byLength);
     const ruling = plan.warnings.filter((warning) => isRuling(warning, name, plan, drills));
     const failing = isStatic ? listFailingWarnings(name, plan) : [];
@@ -105,7 +101,9 @@ function listDoubts(name: ObjectiveName, plan: Plan, drills: readonly DrillOutco
     const { about, restsOn, accepted } = warning;
     if (
       !restsOn ||
-      !(hasRun ? isRuling(warning, name, plan, drills) : wouldFail(warning, name, standard, [...plan.drills, ...plan.leftOut]))
+      !(hasRun
+        ? isRuling(warning, name, plan, drills)
+        : wouldFail(warning, name, standard, [...plan.drills, ...plan.leftOut]))
     )
       return [];
     // Some warnings ask only whether applications use what they are about.

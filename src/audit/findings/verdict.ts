@@ -27,7 +27,11 @@ export function lacksSource({ subject, files }: Pick<Judged, 'subject' | 'files'
   return subject === DEFAULT_SUBJECT && files === undefined;
 }
 
-const VERDICTS: Partial<Record<DrillOutcome['state'], AuditResult['verdict']>> = { passed: 'pass', harm: 'fail', error: 'error' };
+const VERDICTS: Partial<Record<DrillOutcome['state'], AuditResult['verdict']>> = {
+  passed: 'pass',
+  harm: 'fail',
+  error: 'error',
+};
 
 /** An audit passes only if each of its runs does, as the acceptance test. */
 export function verdictOf(judged: Judged): AuditResult['verdict'] {

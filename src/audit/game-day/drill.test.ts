@@ -186,7 +186,15 @@ describe('the plan', () => {
     const { whyLeftOut } = await planDrills(found, { members: membersWith('db2'), leader: 'db2' }, undefined, REQUEST);
     const names = whyLeftOut.filter(({ reason }) => reason === 'Name etcd1.').map(({ name }) => name);
     expect(names.toSorted()).toEqual([
-...['dcs-returns-to-replicas', 'etcd-leader-loss', 'etcd-quorum-loss', 'leader-etcd-cut', 'replicas-dcs-cut', 'short-dcs-stall'],]);
+      ...[
+        'dcs-returns-to-replicas',
+        'etcd-leader-loss',
+        'etcd-quorum-loss',
+        'leader-etcd-cut',
+        'replicas-dcs-cut',
+        'short-dcs-stall',
+      ],
+    ]);
   });
 
   it("cuts only PostgreSQL's own port between hosts that carry the DCS", async () => {
@@ -214,7 +222,9 @@ describe('the plan', () => {
   });
 
   it('keeps the DCS away until a leader in failsafe mode would have been seen to give up', async () => {
-    expect((await stepsOf('etcd-quorum-loss', { settings: { failsafeMode: true } }))?.[0]).toMatchObject({ hold: { ms: 49_000 } });
+    expect((await stepsOf('etcd-quorum-loss', { settings: { failsafeMode: true } }))?.[0]).toMatchObject({
+      hold: { ms: 49_000 },
+    });
   });
 
   it('lets failsafe mode end before a drill that needs an election', async () => {
@@ -241,7 +251,9 @@ describe('the plan', () => {
   it('cuts a pod off that it cannot kill, and leaves only the RTO undecided there', async () => {
     const onKube = await plan({ isPods: true });
     const { leftOut, objectives } = shownPlanOf(onKube);
-    expect(leftOut.map(({ name }) => name)).toEqual(expect.arrayContaining(['etcd-quorum-loss', 'leader-kill', 'replica-kill']));
+    expect(leftOut.map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['etcd-quorum-loss', 'leader-kill', 'replica-kill']),
+    );
     expect(leftOut.find(({ name }) => name === 'leader-kill')?.reason).toContain('`audit --kube` does it to a twin');
     expect(onKube.planned.find(({ drill }) => drill.name === 'leader-diverged')?.scenario.steps).toMatchObject([
       { fault: 'partition', target: 'all-replicas', from: 'leader' },
@@ -423,7 +435,9 @@ describe('the drills', () => {
       const shows = (name: string): Shown =>
         ({ 'etcd-quorum-loss': { downMs: 63_600, untilHeal: true }, 'patroni-freeze': { stale: 3 } })[name] ?? {};
       const { result, store } = await day({ drills: 'etcd-quorum-loss,patroni-freeze', shows });
-      expect(printEnding(result)).toMatch(/RTO 45 s +missed .*63\.6 s.*etcd-quorum-loss[^]*FAIL RTO 45 s and one primary are missed/);
+      expect(printEnding(result)).toMatch(
+        /RTO 45 s +missed .*63\.6 s.*etcd-quorum-loss[^]*FAIL RTO 45 s and one primary are missed/,
+      );
       const pages = ['report.md', 'report.html'].map((name) => readFileSync(join(store.path, name), 'utf8'));
       for (const text of [printEnding(result), ...pages]) expect(text).not.toMatch(/(?<!at least )63\.6 s/);
     });
@@ -626,9 +640,7 @@ describe('the drills', () => {
       changes: ['leader-kill: writes were down for 40.0 s, was 10.0 s', 'ttl: 40, was 30'],
       outages: { switchover: '10.0 s' },
     });
-    expect(readFileSync(join(store.path, 'report.html'), 'utf8')).toMatch(
-      />40\.0 s[^]*?last game day[^]*?>10\.0 s/,
-    );
+    expect(readFileSync(join(store.path, 'report.html'), 'utf8')).toMatch(/>40\.0 s[^]*?last game day[^]*?>10\.0 s/);
   });
 });
 

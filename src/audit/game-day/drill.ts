@@ -207,7 +207,14 @@ export class ClusterDrills extends Audit {
     ];
     const closing = result.drills.find(({ name }) => name === plan.closing.name);
     const drills = { drills: result.drills.filter((one) => one !== closing), ...(closing && { closing }) };
-    const own = { ...result, ...drills, clusterName: record.cluster, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
+    const own = {
+      ...result,
+      ...drills,
+      clusterName: record.cluster,
+      record,
+      limits,
+      cluster: result.cluster && withoutGuesses(result.cluster),
+    };
     const compared = last && compareWithLast(own, last, plan.standard.promises.spreadMs);
     const unnoticed = describeUnnoticed(runs.flatMap(({ clients = [] }) => clients));
     const sentences = [result.headline, describeMembersDown(record.stop), unnoticed];
@@ -233,8 +240,7 @@ export class ClusterDrills extends Audit {
   private damageBy(name: string | undefined): string | undefined {
     const outcome = this.known.drills.find((one) => one.name === name);
     const last = this.lastRunOf(name);
-    if (last?.result.aborted && ['error', 'fail'].includes(last.result.verdict))
-      return last.result.aborted.cause;
+    if (last?.result.aborted && ['error', 'fail'].includes(last.result.verdict)) return last.result.aborted.cause;
     const damage = outcome?.measures.find((one) => one.run === last?.run && isDamage(one));
     return damage?.reason?.replace(/\.$/, '') ?? damage?.text;
   }

@@ -84,7 +84,8 @@ function predictBySituations(
 ): { outageMs: number; mayFailOver: boolean } {
   const { entrance, dcsInForce, standbyLostMs = Infinity } = configuration;
   const has = (situation: Situation): boolean => drill.situations.includes(situation);
-  const hitsStandby = drill.needs.includes('replica') && (has('standby-gone') || has('replica-behind') || drill.situations.length === 0);
+  const hitsStandby =
+    drill.needs.includes('replica') && (has('standby-gone') || has('replica-behind') || drill.situations.length === 0);
   const outageMs = Math.max(
     // Commits wait until Patroni has named another standby.
     hitsStandby && promises.keepsWrites ? standbyLostMs : 0,
@@ -95,7 +96,10 @@ function predictBySituations(
   );
   // A leader whose agent is the lost member demotes itself, and a unit may leave Patroni down until its key has expired.
   const losesAgent = has('dcs-member-gone') && dcsInForce?.agentIsServer === true && !promises.writesWithoutDcs;
-  return { outageMs, mayFailOver: losesAgent || has('patroni-dies') || (has('holder-lost') && entrance?.isBesideNodes === true) };
+  return {
+    outageMs,
+    mayFailOver: losesAgent || has('patroni-dies') || (has('holder-lost') && entrance?.isBesideNodes === true),
+  };
 }
 
 /**

@@ -111,7 +111,9 @@ export async function planDrills(
       name,
       reason: whyNoDcs !== undefined && ofDcs.some((one) => one.name === name) ? sentence(whyNoDcs) : reason,
     })),
-    ...chosen.drills.flatMap(({ name, onlyOnCopy }) => (onlyOnCopy ? { name, reason: `${onlyOnCopy} ${ONLY_ON_COPY}` } : [])),
+    ...chosen.drills.flatMap(({ name, onlyOnCopy }) =>
+      onlyOnCopy ? { name, reason: `${onlyOnCopy} ${ONLY_ON_COPY}` } : [],
+    ),
   ];
   if (!chosen.leftOut.some(({ situations }) => situations.includes('each-node-leads')))
     whyLeftOut.push(
@@ -140,9 +142,7 @@ export async function planDrills(
   const closing = defineClosing(leader, standard);
   // After `--resume`, the return of the primary role may be the only run that moves it.
   if (now !== leader && round.whyNoReturn === undefined)
-    stakes.push(
-      ...(await tryDrill(closing, situation)).stakes.map((stake) => ({ ...stake, drill: closing.name })),
-    );
+    stakes.push(...(await tryDrill(closing, situation)).stakes.map((stake) => ({ ...stake, drill: closing.name })));
   const planned = possible.toSorted(mildestFirst);
   const inOrder = planned.map(({ drill }) => drill);
   return {
@@ -153,7 +153,9 @@ export async function planDrills(
     dnsName: found.dnsName,
     warnings,
     drills: withFailsafeOver(inOrder, standard),
-    leftOut: [...chosen.drills, ...chosen.leftOut].filter((drill) => isReal(drill) && !inOrder.some(({ name }) => name === drill.name)),
+    leftOut: [...chosen.drills, ...chosen.leftOut].filter(
+      (drill) => isReal(drill) && !inOrder.some(({ name }) => name === drill.name),
+    ),
   };
 }
 
@@ -176,7 +178,11 @@ function withoutKill(drill: Drill): Drill {
   const title = 'The leader is cut off ahead of its replicas, and returns';
   const cut = stepSchema.parse({ fault: 'partition', target: 'leader', hold: 'until-failover' });
   const replace = (step: Step): Step => ('fault' in step && step.fault === 'kill' ? cut : step);
-  return { ...drill, title, adjust: (scenario) => Object.assign(scenario, { title, steps: scenario.steps.map(replace) }) };
+  return {
+    ...drill,
+    title,
+    adjust: (scenario) => Object.assign(scenario, { title, steps: scenario.steps.map(replace) }),
+  };
 }
 
 /** Ends a game day that has left the primary role elsewhere. As a run, it has the lease and the checks of any other. */
@@ -244,41 +250,43 @@ async function tryDrill(
   { found, usersStack, standard, request, state, finished, warnings, round }: Situation,
 ): Promise<PlannedDrill | { reason: string; stakes: Stake[] }> {
   const { entrance } = standard.configuration;
-    const reason = obstacleAtEntrance(drill, found, entrance);
-    if (reason !== undefined) return { reason, stakes: [] };
-    try {
-      const { scenario } = await prepareDrill({ drill, standard, input: { stack: usersStack, accepted: request.accepted ?? {} } }, request);
-      await requireFit(scenario);
-      const own = state ? stakesOf(scenario, found, state) : [];
-      const others = findNeighbours(scenario, found).filter(
-        ({ consent }) => !own.some((one) => one.consent === consent),
-      );
-      const ofRules = state && predictImpact(scenario, found, state).rewinds ? predictStuckMembers(warnings) : [];
-      const all = [...own, ...ofRules, ...others, ...findSharedProxy(drill, found, entrance)];
-      // No consent is asked for a drill that could not run with it.
-      await requireFit(
-        scenario,
-        assumeConsent(
-          found,
-          all.flatMap(({ consent }) => consent ?? []),
-        ),
-      );
-      const stakes = finished.includes(drill.name) ? [] : all;
-      if (stakes.some((stake) => isLacking(stake, found.target.consent))) return { reason: 'More consent is needed.', stakes };
-      const actions = planOf(scenario, found).flatMap(({ action }) => action ?? []);
-      const forecast = await forecastOf(drill, scenario, usersStack, standard);
-      if (state && stakes.some(({ cutsOff }) => cutsOff))
-        forecast.cutOff =
-          round.whyNoReturn === undefined
-            ? await forecastCutOff(scenario, forecast, { stack: usersStack, state })
-            : 'until-you-switch';
-      return {
-        ...{ drill, scenario, stakes, forecast },
-        notes: [...new Set(actions.flatMap(({ notes = [] }) => notes))],
-        movesVirtualIp: actions.some((action) => 'withdraws' in action),
-      };
-    } catch (error) {
-      if (!(error instanceof NotPossibleError || error instanceof UsageError)) throw error;
-      return { reason: [sentence(error.message), error.hint].filter(Boolean).join(' '), stakes: [] };
-    }
+  const reason = obstacleAtEntrance(drill, found, entrance);
+  if (reason !== undefined) return { reason, stakes: [] };
+  try {
+    const { scenario } = await prepareDrill(
+      { drill, standard, input: { stack: usersStack, accepted: request.accepted ?? {} } },
+      request,
+    );
+    await requireFit(scenario);
+    const own = state ? stakesOf(scenario, found, state) : [];
+    const others = findNeighbours(scenario, found).filter(({ consent }) => !own.some((one) => one.consent === consent));
+    const ofRules = state && predictImpact(scenario, found, state).rewinds ? predictStuckMembers(warnings) : [];
+    const all = [...own, ...ofRules, ...others, ...findSharedProxy(drill, found, entrance)];
+    // No consent is asked for a drill that could not run with it.
+    await requireFit(
+      scenario,
+      assumeConsent(
+        found,
+        all.flatMap(({ consent }) => consent ?? []),
+      ),
+    );
+    const stakes = finished.includes(drill.name) ? [] : all;
+    if (stakes.some((stake) => isLacking(stake, found.target.consent)))
+      return { reason: 'More consent is needed.', stakes };
+    const actions = planOf(scenario, found).flatMap(({ action }) => action ?? []);
+    const forecast = await forecastOf(drill, scenario, usersStack, standard);
+    if (state && stakes.some(({ cutsOff }) => cutsOff))
+      forecast.cutOff =
+        round.whyNoReturn === undefined
+          ? await forecastCutOff(scenario, forecast, { stack: usersStack, state })
+          : 'until-you-switch';
+    return {
+      ...{ drill, scenario, stakes, forecast },
+      notes: [...new Set(actions.flatMap(({ notes = [] }) => notes))],
+      movesVirtualIp: actions.some((action) => 'withdraws' in action),
+    };
+  } catch (error) {
+    if (!(error instanceof NotPossibleError || error instanceof UsageError)) throw error;
+    return { reason: [sentence(error.message), error.hint].filter(Boolean).join(' '), stakes: [] };
+  }
 }

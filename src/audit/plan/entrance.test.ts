@@ -70,7 +70,11 @@ it("places the roles for each loss of a node's host, and alike after the runbook
 });
 
 it('needs both drills for the RTO', async () => {
-  const plan = await planAudit(await readInput({ ...sample, keepalived }), OBJECTIVES, '!vip-haproxy-down,!vip-haproxy-kill');
+  const plan = await planAudit(
+    await readInput({ ...sample, keepalived }),
+    OBJECTIVES,
+    '!vip-haproxy-down,!vip-haproxy-kill',
+  );
   expect(undecidedBy(plan)).toEqual([{ name: 'rto', reason: 'It needs vip-haproxy-down, vip-haproxy-kill.' }]);
 });
 

@@ -64,7 +64,13 @@ it.for([
   async ([accepted, isStatic, state]) => {
     const plan = withAcceptances(await planWith(all(NO_FAILSAFE, KEEPS_SESSIONS)), accepted);
     const [rto] = objectivesOf(plan, [], isStatic).map((one) => addForecast(one, plan));
-    expect(rto).toMatchObject({ state, forecast: { state: 'missed', drills: expect.arrayContaining(['etcd-quorum-loss', 'leader-network-loss']) as string[] } });
+    expect(rto).toMatchObject({
+      state,
+      forecast: {
+        state: 'missed',
+        drills: expect.arrayContaining(['etcd-quorum-loss', 'leader-network-loss']) as string[],
+      },
+    });
   },
 );
 

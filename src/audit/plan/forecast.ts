@@ -112,5 +112,11 @@ export function sortByWarnings(drills: readonly Drill[], warnings: readonly Warn
   };
   // The harshest take longest, and fill several twins best if they come early. The first finding should come soon, though.
   const certain = drills.filter((drill) => rank(drill) === 0);
-  return [...certain, ...drills.filter((drill) => rank(drill) > 0).toReversed().toSorted((a, b) => rank(a) - rank(b))];
+  return [
+    ...certain,
+    ...drills
+      .filter((drill) => rank(drill) > 0)
+      .toReversed()
+      .toSorted((a, b) => rank(a) - rank(b)),
+  ];
 }

@@ -73,4 +73,3 @@ describe('remedies', () => {
     expect(remediesOf((await planted({ change })).plan).patch).toContain('+    failsafe_mode: true\r\n');
   });
 });
-

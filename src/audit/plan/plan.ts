@@ -130,7 +130,17 @@ function noDrill(pattern: string, names: readonly string[]): UsageError {
 /** Makes a run that is no failure of the list. */
 export function defineRun(source: ScenarioInput & { title: string }, situations: Failure['situations']): Drill {
   const { name, title } = source;
-  return { name, title, source, situations, isSurvived: true, needs: [], decides: [], order: Infinity, hits: 'the leader' };
+  return {
+    name,
+    title,
+    source,
+    situations,
+    isSurvived: true,
+    needs: [],
+    decides: [],
+    order: Infinity,
+    hits: 'the leader',
+  };
 }
 
 /** On a real cluster the rules see its settings in force, as they do in `run`. */

@@ -130,7 +130,6 @@ describe('a finding without a rule', () => {
     expect(text).toContain('Correct the line or remove it.');
     expect(text).not.toContain('timeouts');
   });
-
 });
 
 it('the terminal lists every finding, however little room is left', () => {

@@ -53,7 +53,9 @@ function summarizeRuledOut({ objectives, warnings, findings }: Judged): Headline
 function summarizeObjectives(judged: Judged): string[] {
   const { objectives, findings } = judged;
   const [miss] = objectives.flatMap(({ worst }) => (worst?.misses ? worst : [])).toSorted(byGravity);
-  const [missed = [], open = []] = ['missed', 'unknown'].map((state) => objectives.filter((one) => one.state === state));
+  const [missed = [], open = []] = ['missed', 'unknown'].map((state) =>
+    objectives.filter((one) => one.state === state),
+  );
   if (miss) {
     const summary = `${listObjectives(missed)} ${missed.length > 1 ? 'are' : 'is'} missed: ${describeFigure(miss)}`;
     return [summary, pointToFinding(miss, findings)];

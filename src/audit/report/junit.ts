@@ -47,9 +47,10 @@ function ofRunbook({ runbook, rtoMs, verdict }: AuditResult): Case[] {
 function ofObjective(objective: ObjectiveOutcome, result: AuditResult): Case {
   const outcome = ({ met: 'passed', missed: 'failure', unknown: 'skipped' } as const)[objective.state];
   const message = `${outcome === 'skipped' ? 'undecided: ' : ''}${describeWorst(objective)}`;
-  const own = result.findings.filter(({ harm, others }) => [harm, ...others].some(({ misses }) => misses === objective.name));
+  const own = result.findings.filter(({ harm, others }) =>
+    [harm, ...others].some(({ misses }) => misses === objective.name),
+  );
   const ofFindings = own.flatMap((finding) => rowsOf(finding).map((row) => row.join(': '))).join('\n');
   const body = outcome === 'failure' ? ofFindings || describeWarnings(result) : '';
   return { name: nameOfObjective(objective), outcome, message, body };
 }
-

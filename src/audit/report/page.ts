@@ -224,4 +224,3 @@ function listUntested({ untestedParts = [] }: AuditResult): Section {
   });
   return { id: 'untested', title: 'Untested parts', blocks: { list } };
 }
-

@@ -55,10 +55,7 @@ function describeDrills(drills: readonly string[], all: readonly string[]): stri
 export function describeRecord(record: DrillRecord): string {
   const { last } = record;
   const changes = last && (last.changes.length === 0 ? 'No change' : formatCount(last.changes.length, 'change'));
-  return [
-    describeLeader(record),
-    last && `${changes} since the game day of ${formatDay(last.startedAt)}.`,
-  ]
+  return [describeLeader(record), last && `${changes} since the game day of ${formatDay(last.startedAt)}.`]
     .filter(Boolean)
     .join(' ');
 }

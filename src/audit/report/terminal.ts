@@ -34,14 +34,17 @@ export function renderTerminal(result: AuditResult, { report, runs = [], verbose
   const listed = runIndex(runs).rows.map((row) => ({ result: row.result, isPrinted: false }));
   const ofRuns = listed.length > 0 ? `${formatRunLines(listed, size)}\n` : '';
   if (verbose)
-    return ofRuns + joinGroups(
-      render([
-        ...adviceSections(result),
-        ...detailSections(result),
-        { cards: objectiveCards(result, describeWorst) },
-        ...questionBlocks(result),
-        ending,
-      ]),
+    return (
+      ofRuns +
+      joinGroups(
+        render([
+          ...adviceSections(result),
+          ...detailSections(result),
+          { cards: objectiveCards(result, describeWorst) },
+          ...questionBlocks(result),
+          ending,
+        ]),
+      )
     );
   const { runbook, record } = result;
   const alarm = runbook?.status === 'failed' && strong(describeRehearsal(runbook, null), 'fail');
@@ -69,7 +72,8 @@ function verdictBlock(result: AuditResult, report: string): Block {
     strong(`${label} ${result.headline}`, tone),
     describeCaveats(result),
     result.state !== 'static' && result.record && describeRecord(result.record),
-    leftOut.length > 0 && `Left out, as the report explains: ${leftOut.length > MOST_NAMED ? `${leftOut.length} failures` : leftOut.map(({ name }) => name).join(', ')}.`,
+    leftOut.length > 0 &&
+      `Left out, as the report explains: ${leftOut.length > MOST_NAMED ? `${leftOut.length} failures` : leftOut.map(({ name }) => name).join(', ')}.`,
     small(describeAudit(result)),
     { code: [`report  ${report}`, ...runbook] },
   ];

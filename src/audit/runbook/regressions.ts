@@ -26,7 +26,10 @@ function happenedBefore(harm: Observation, { observations, findSpreadMs }: Befor
   if (harm.lastsUntilHeal || (harm.unit !== 'ms' && harm.kind !== 'loss')) return false;
   const toleranceMs = harm.unit === 'ms' ? findSpreadMs(harm.drill) : 0;
   return observations.some((old) => {
-    const isComparable = old.drill === harm.drill ? harm.unit === 'ms' : old.drill === 'leader-kill' && harm.situations.includes('leader-gone');
+    const isComparable =
+      old.drill === harm.drill
+        ? harm.unit === 'ms'
+        : old.drill === 'leader-kill' && harm.situations.includes('leader-gone');
     return isComparable && old.kind === harm.kind && !old.lastsUntilHeal && harm.value <= old.value + toleranceMs;
   });
 }

@@ -75,9 +75,9 @@ const PACE_MS = 100;
 const PROBE_MS = 800;
 
 function historyOf(scenario: Scenario, shown: Shown = {}): HistoryEvent[] {
-  const isReplaced = scenario.expect.leader === 'changes' && !scenario.departures?.some(({ kind }) => kind === 'leader');
-  const { moves = isReplaced || scenario.steps.some((step) => 'lead' in step) } =
-    shown;
+  const isReplaced =
+    scenario.expect.leader === 'changes' && !scenario.departures?.some(({ kind }) => kind === 'leader');
+  const { moves = isReplaced || scenario.steps.some((step) => 'lead' in step) } = shown;
   const { lost = 0, stale = 0, routedStale = 0, misrouted = 0, stall, staysOut, isDownForGood } = shown;
   const isPromoted = moves || shown.isDemoted === true || stale + routedStale > 0;
   const { downMs = isPromoted ? 10_000 : 0, healMs = downMs + (shown.untilHeal ? -1000 : 5000) } = shown;

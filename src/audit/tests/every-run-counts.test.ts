@@ -170,9 +170,7 @@ it('outages count together unless writes had recovered, or another fault came be
 });
 
 it('reads that stay down while writes work are a finding', () => {
-  expect(repeatAfter('switchover', { readsDownMs: Infinity })).toMatch(
-    /^FAIL A healthy cluster is missed: reads/,
-  );
+  expect(repeatAfter('switchover', { readsDownMs: Infinity })).toMatch(/^FAIL A healthy cluster is missed: reads/);
   expect(repeatAfter('replica-kill', { healMs: 40_000, readsDownMs: 30_000 })).toMatch(/^PASS/);
   expect(repeatAfter('leader-kill', { downMs: 30_000, readsDownMs: 37_000 })).toMatch(/^PASS/);
 });
@@ -189,9 +187,12 @@ describe('each failure of the list', () => {
     for (const { trial, scenario } of trials.filter((_one, index) => index % 4 === 0)) {
       const result = runOf(scenario, harm.shown);
       const { states, drill } = judged(trial.key, [result]);
-      expect([trial.key, result.verdict, drill?.state, states[harm.objective]]).toEqual(
-        [trial.key, 'fail', 'harm', 'missed'],
-      );
+      expect([trial.key, result.verdict, drill?.state, states[harm.objective]]).toEqual([
+        trial.key,
+        'fail',
+        'harm',
+        'missed',
+      ]);
     }
   });
 

@@ -34,26 +34,30 @@ function listDecisive({ load: _load, stack, userOptions, filesSay, ...scenario }
   const { file: _file, isolated: _isolated, changes: _changes, ...twin } = stack;
   const warnings = filesSay?.warnings.map(({ rule, rulesOut, isForecast }) => ({ rule, rulesOut, isForecast }));
   const doubts = filesSay?.doubts.map(({ affects, mayCause }) => ({ affects, mayCause }));
-  return JSON.parse(JSON.stringify({ scenario, twin, warnings, doubts, ...userOptions, config: 0, hasReleasesOfFiles: 0 }));
+  return JSON.parse(
+    JSON.stringify({ scenario, twin, warnings, doubts, ...userOptions, config: 0, hasReleasesOfFiles: 0 }),
+  );
 }
 
-it.for([SAMPLE, `${SETUPS}/haproxy-two-ports`, `${SETUPS}/keepalived-over-proxies`, `${SETUPS}/pgbouncer-before-haproxy`])(
-  'audit and the acceptance test run the same scenarios on %s',
-  async (setup) => {
-    const folder = copy(setup);
-    const choices = await resolveChoices({ config: [folder], ...LIMITS });
-    assert(choices.userStack);
-    const leftOut = await choices.listLeftOut?.(choices.userStack);
-    const audit = await plan(folder);
-    expect(audit.whyLeftOut).toEqual([...(leftOut ?? [])].map(([name, reason]) => ({ name, reason })));
-    expect(audit.drills.length + audit.whyLeftOut.length).toBe(listFailures().length);
-    for (const trial of drillTrials(audit)) {
-      const { scenario } = await prepareJob(trial.key, { ...choices, out: '' });
-      expect(listDecisive((await prepareDrill(trial, { twinFile: 'x' })).scenario)).toEqual(listDecisive(scenario));
-      expect(scenario.missingPremise).toBeUndefined();
-    }
-  },
-);
+it.for([
+  SAMPLE,
+  `${SETUPS}/haproxy-two-ports`,
+  `${SETUPS}/keepalived-over-proxies`,
+  `${SETUPS}/pgbouncer-before-haproxy`,
+])('audit and the acceptance test run the same scenarios on %s', async (setup) => {
+  const folder = copy(setup);
+  const choices = await resolveChoices({ config: [folder], ...LIMITS });
+  assert(choices.userStack);
+  const leftOut = await choices.listLeftOut?.(choices.userStack);
+  const audit = await plan(folder);
+  expect(audit.whyLeftOut).toEqual([...(leftOut ?? [])].map(([name, reason]) => ({ name, reason })));
+  expect(audit.drills.length + audit.whyLeftOut.length).toBe(listFailures().length);
+  for (const trial of drillTrials(audit)) {
+    const { scenario } = await prepareJob(trial.key, { ...choices, out: '' });
+    expect(listDecisive((await prepareDrill(trial, { twinFile: 'x' })).scenario)).toEqual(listDecisive(scenario));
+    expect(scenario.missingPremise).toBeUndefined();
+  }
+});
 
 describe('the only proxy', () => {
   const UNIT = '[Service]\nExecStart=/usr/sbin/haproxy -f /etc/haproxy/haproxy.cfg\n';
@@ -93,6 +97,8 @@ it('--drills takes former names, and runs a hanging disk only by its name', asyn
   const folder = copy(SAMPLE);
   const choose = async (only: string) => (await plan(folder, only)).drills.map(({ name }) => name);
   expect(await choose('host-dies,dcs-lost,disk-stalls')).toEqual(['etcd-quorum-loss', 'leader-kill', 'disk-stall']);
-  expect(await choose('!host-dies')).not.toEqual(expect.arrayContaining([expect.stringMatching(/^(leader-kill|disk)/)]));
+  expect(await choose('!host-dies')).not.toEqual(
+    expect.arrayContaining([expect.stringMatching(/^(leader-kill|disk)/)]),
+  );
   await expect(choose('leader-kil')).rejects.toThrow('did you mean leader-kill?');
 });

@@ -21,7 +21,10 @@ export interface Additions extends DataChoices {
 export type Runnable = Pick<Job, 'scenario' | 'topology' | 'settings'>;
 
 /** Loads a failure's scenario as `run` does, with a lighter load. @throws UsageError if the stack does not take it. */
-export async function prepareDrill({ drill, input, standard }: Omit<Trial, 'key'>, additions: Additions): Promise<Runnable> {
+export async function prepareDrill(
+  { drill, input, standard }: Omit<Trial, 'key'>,
+  additions: Additions,
+): Promise<Runnable> {
   const { rtoMs, rpoMs } = standard.objectives;
   const { clients, appUrl, twinFile } = additions;
   const scenario = await loadToRun(drill.source, {

@@ -124,7 +124,12 @@ export class AuditStore {
     return count;
   }
 
-  async write(result: AuditResult, runs: readonly FoundRun[], patch: string | null, runbookPatch: string | null): Promise<void> {
+  async write(
+    result: AuditResult,
+    runs: readonly FoundRun[],
+    patch: string | null,
+    runbookPatch: string | null,
+  ): Promise<void> {
     const page = auditPage(result, runs);
     const files = {
       [`${this.command}.json`]: `${JSON.stringify(result, null, 2)}\n`,

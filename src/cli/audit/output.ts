@@ -45,7 +45,8 @@ export async function endAudit(
   const result = await audit.write(errorOf(failure));
   if (junit !== undefined) await writeWhole(junit, renderAuditJUnit(result, audit.runs));
   if (sarif !== undefined) await write(sarif, renderSarif(result));
-  const summary = (screen: SummaryScreen): string => renderTerminal(result, { ...screen, report, verbose, runs: audit.runs });
+  const summary = (screen: SummaryScreen): string =>
+    renderTerminal(result, { ...screen, report, verbose, runs: audit.runs });
   const unaccepted = failOn === undefined || failure || result.verdict === 'error' ? [] : unacceptedIn(result, failOn);
   const exitCode = unaccepted.length > 0 ? ExitCode.violated : exitCodeOfVerdict(result);
   const why = ({ width }: { width: number }): string => {

@@ -78,7 +78,10 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
 }
 
 /** Takes the failures that do not apply to the user's cluster out of the acceptance test, and says why. */
-async function leaveOut(selection: Parameters<typeof prepareJobs>[0], { userStack, listLeftOut }: Choices): Promise<void> {
+async function leaveOut(
+  selection: Parameters<typeof prepareJobs>[0],
+  { userStack, listLeftOut }: Choices,
+): Promise<void> {
   const reasons = (userStack && (await listLeftOut?.(userStack))) ?? new Map<string, string>();
   const leftOut = selection.selected.filter((name) => reasons.has(name) && !selection.names.includes(name));
   for (const name of leftOut) log(`${name} is left out. ${reasons.get(name)}`);

@@ -73,7 +73,10 @@ it('the runs of a game day of a6696469 give the same results again, and their ow
   expect(now).toMatchObject({
     verdict: before.verdict,
     objectives: before.objectives.map(({ name, state }) => ({ name, state })),
-    findings: reworded.findings.map(({ harm, cause }) => ({ harm: { ...harm, when: expect.any(String) as string }, cause: { rule: cause?.rule } })),
+    findings: reworded.findings.map(({ harm, cause }) => ({
+      harm: { ...harm, when: expect.any(String) as string },
+      cause: { rule: cause?.rule },
+    })),
   });
   expect(storedJson('a6696469', 'drill/runs/dcs-lost/run.json')).toMatchObject({ verdict: 'pass' });
   expect(readFileSync(join(path, 'runs/dcs-lost/report.md'), 'utf8')).toContain('FAIL');
@@ -90,9 +93,7 @@ it("it is resumed with the timers of etcd that today's plan reads, but not with 
 it('a later game day is compared with it', () => {
   const { cluster = '', place = '' } = before.record ?? {};
   const later = join(unpack(), '..', '20990101T000000Z-1');
-  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(
-    rename(before),
-  );
+  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(rename(before));
 });
 
 it('the accepted warnings of a6696469 mean the same', async () => {
@@ -110,9 +111,7 @@ it('a game day of c45e3fa0 keeps its request, and a later one is compared with i
   const result = storedJson('c45e3fa0', 'drill/drill.json') as AuditResult;
   const { cluster = '', place = '' } = result.record ?? {};
   const later = join(path, '..', '20990101T000000Z-1');
-  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(
-    rename(result),
-  );
+  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(rename(result));
 });
 
 it("the run of c45e3fa0's game day is found, and printed, under the name of its scenario", async () => {

@@ -213,7 +213,8 @@ it('an audit of c176e661 is resumed, and gives the same finding', async () => {
   const executor: Executor = {
     runAll: async (jobs, { onEnd }) => {
       ran.push(...jobs.map(({ scenario }) => `${scenario.name}${scenario.change ? ' changed' : ''}`));
-      for (const job of jobs) await onEnd(job, await carryOut(job, job.scenario.change ? {} : { downMs: 60_000, untilHeal: true }));
+      for (const job of jobs)
+        await onEnd(job, await carryOut(job, job.scenario.change ? {} : { downMs: 60_000, untilHeal: true }));
     },
   };
   const audit = new Audit(plan, request, AuditStore.open(path), (_how, _context, use) => use(executor));
@@ -223,7 +224,12 @@ it('an audit of c176e661 is resumed, and gives the same finding', async () => {
   const [before, now] = [storedJson('c176e661', 'audit/audit.json') as AuditResult, await audit.write()];
   // The sample lacks the history of its run, which that release did not hold to the RTO.
   expect(ran).toEqual(['etcd-quorum-loss', 'rehearsal changed', 'etcd-quorum-loss changed']);
-  expect(now).toMatchObject({ verdict: before.verdict, findings: [{ harm: { kind: 'outage', drill: 'etcd-quorum-loss' }, cause: { rule: before.findings[0]?.cause?.rule } }] });
+  expect(now).toMatchObject({
+    verdict: before.verdict,
+    findings: [
+      { harm: { kind: 'outage', drill: 'etcd-quorum-loss' }, cause: { rule: before.findings[0]?.cause?.rule } },
+    ],
+  });
 });
 
 it('an audit of a6696469 goes on only where its twin had the same proxies', async () => {

@@ -203,13 +203,18 @@ export function askAboutAssumption(warning: Warning, question: Question): OpenQu
   const { subject = '', assumed = '', option = '' } = restsOn ?? {};
   const [, accepted] = /^--accept (.*)=/.exec(option) ?? [];
   const unread = findOverruling(question.input, warning);
-  const denial = accepted === about ? accept(about, actedOut?.denial ?? 'the assumption is not true', question) : state(option, question);
+  const denial =
+    accepted === about
+      ? accept(about, actedOut?.denial ?? 'the assumption is not true', question)
+      : state(option, question);
   const hasHiddenVariables = !unread && findHiddenVariables(question.input, warning) !== undefined;
   const isOfProject = question.input.imported?.source.launches.some(({ compose }) => compose);
   const stateVariables = blamesAccount(warning) ? STATE_LOGINS : STATE_VARIABLES;
   const showFiles = hasHiddenVariables && isOfProject ? stateVariables : readCluster(option);
   return {
-    text: actedOut?.question ?? `If ${subject} is as assumed (${assumed}), is this true of your cluster? ${sentence(text, ['pg_hba'])}`,
+    text:
+      actedOut?.question ??
+      `If ${subject} is as assumed (${assumed}), is this true of your cluster? ${sentence(text, ['pg_hba'])}`,
     at: listBlamedLines(warning, question),
     fix: describeFix(warning, question),
     ifNot:

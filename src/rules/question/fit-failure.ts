@@ -92,7 +92,8 @@ function fitRealHosts(scenario: Scenario, standard: Standard): void {
   const [{ project }, [step]] = [scenario.stack, listFaults(scenario.steps)];
   if (!project || !step) return;
   scenario.failoverTimeout ??= lasting(findFailoverWaitMs(standard));
-  const killsPatroni = step.target === 'leader' && 'signal' in step && step.process === 'patroni' && step.signal === 'kill';
+  const killsPatroni =
+    step.target === 'leader' && 'signal' in step && step.process === 'patroni' && step.signal === 'kill';
   // An earlier heal would hide the failover, and a second primary.
   if (killsPatroni) step.hold = lasting(patroni.ttlMs + 2 * patroni.loopWaitMs + 10_000);
   if (killsPatroni || (step.fault === 'kill' && step.target === 'vip-holder' && entrance?.isBesideNodes))

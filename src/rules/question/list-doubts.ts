@@ -103,7 +103,9 @@ function listOfWatchdog(question: Question): FileDoubt[] {
   if (!warning || !isUnknown || !failure.situations.includes('patroni-hangs')) return [];
   const reason = 'Your files do not say whether the hosts have a watchdog device, and the test cluster has none.';
   const questions = [askAboutAssumption({ ...warning, restsOn: NO_DEVICE }, question)];
-  return [{ reason, step: describeAnswer(NO_DEVICE, question), questions, affects: [], mayCause: ['split-brain', 'loss'] }];
+  return [
+    { reason, step: describeAnswer(NO_DEVICE, question), questions, affects: [], mayCause: ['split-brain', 'loss'] },
+  ];
 }
 
 /** Returns the logins and routes that a failover cuts off. Only the user knows whether an application needs them. */

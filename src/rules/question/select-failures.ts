@@ -40,7 +40,9 @@ export async function listLeftOut(given: Input): Promise<Map<string, string>> {
 export async function readStandard(input: Input, objectives: Objectives): Promise<Standard> {
   const standard = await standardOf(input, objectives);
   const { project } = input.stack;
-  return project ? { ...standard, configuration: { ...standard.configuration, entrance: findEntrance(project) } } : standard;
+  return project
+    ? { ...standard, configuration: { ...standard.configuration, entrance: findEntrance(project) } }
+    : standard;
 }
 
 function findEntrance({ routes, services }: ProjectDescription): Entrance | undefined {

@@ -96,5 +96,10 @@ function byRole(input: Input, setting: Setting | Edit): (Setting & { of: 'node' 
 
 export async function standardOf(input: Input, objectives: Objectives): Promise<Standard> {
   const configuration = await configurationOf(input);
-  return { configuration, promises: promisesOf(configuration), objectives, untested: explainUntested(input, objectives) };
+  return {
+    configuration,
+    promises: promisesOf(configuration),
+    objectives,
+    untested: explainUntested(input, objectives),
+  };
 }

@@ -108,7 +108,12 @@ it.each<[object, object]>([
   ],
 ])('the stored drill %j means %j', async (drill, limits) => {
   const [steps, any] = [[kill('leader'), { heal: 'all' }], { leader: 'any', writeOutage: 'any' }];
-  const today = await load({ steps, isWorstCase: true, hasResolvedNames: true, expect: { ...any, excusedBugs: [], ...limits } });
+  const today = await load({
+    steps,
+    isWorstCase: true,
+    hasResolvedNames: true,
+    expect: { ...any, excusedBugs: [], ...limits },
+  });
   expect(await load({ steps, expect: { ...any, drill } })).toEqual(today);
 });
 

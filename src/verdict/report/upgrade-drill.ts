@@ -51,4 +51,3 @@ function upgradeRecords(result: RunResult, { unended, lastsUntilHeal }: StoredDr
   const [longest] = listRecords(result, 'route').toSorted((a, b) => b.measuredMs - a.measuredMs);
   return result.outages.map((record) => (record === longest ? { ...record, end: 'endless' } : record));
 }
-

@@ -50,7 +50,11 @@ export const lostWrites = defineCheck({
     const expected = expectation === 'bounded' ? 'within the bound of asynchronous replication' : String(expectation);
     if (!ledger.truth && !ledger.isWiped) return inconclusive(expected, '–', leaderUnread(analysis));
     // No setting bounds what applications lose at a second primary.
-    if ((analysis.scenario.isBuiltIn ?? analysis.scenario.isWorstCase) && ledger.lost.length > 0 && analysis.splitBrain.routedStale.length > 0)
+    if (
+      (analysis.scenario.isBuiltIn ?? analysis.scenario.isWorstCase) &&
+      ledger.lost.length > 0 &&
+      analysis.splitBrain.routedStale.length > 0
+    )
       return fail(
         'none at a second primary',
         String(ledger.lost.length),

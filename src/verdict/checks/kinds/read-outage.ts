@@ -118,6 +118,7 @@ function endedTooSoon(analysis: Analysis): boolean {
     facts,
     rejoin: { healedMs, ms },
   } = analysis;
-  if (scenario.expect.rejoin !== 'eventually' || healedMs === null || ms === null || !wasEveryReplicaHit(analysis)) return false;
+  if (scenario.expect.rejoin !== 'eventually' || healedMs === null || ms === null || !wasEveryReplicaHit(analysis))
+    return false;
   return facts.load.toMs - (healedMs + ms) < READS_FOLLOW_MS && !facts.waits.some(({ what }) => what === 'reads');
 }

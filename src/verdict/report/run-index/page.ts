@@ -59,7 +59,11 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}, top
     headline: headlineOf(index),
     blocks: [
       top ? top.aboveChart : rows.length > 0 && { cards: cards(index) },
-      (top ?? name) !== '' && { id: 'overview', title: 'What each failure cost', blocks: drawChart(rows, top?.comparison) },
+      (top ?? name) !== '' && {
+        id: 'overview',
+        title: 'What each failure cost',
+        blocks: drawChart(rows, top?.comparison),
+      },
       top ? top.belowChart : listPromises(rows),
       describeSubject(results),
       listServiceChecklists(rows, (row) => linkToRun(row)),
