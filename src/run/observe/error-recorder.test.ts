@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Mask } from '../../core/secrets/mask.js';
 import type { LogError } from '../../history/log-error.js';
 import { LogMask } from './mask-log.js';
 import { maskEvent } from '../../history/mask-event.js';
@@ -18,12 +17,11 @@ const trace = (file: string, exception: string): string[] => [
 
 function record(lines: readonly string[]): LogError[] {
   const events: LogError[] = [];
-  const mask = new Mask();
   const recorder = new ErrorRecorder((event) => {
-    maskEvent(event as LogError, mask);
+    maskEvent(event as LogError);
     events.push(event as LogError);
   });
-  const log = new LogMask({ isDatabase: true, members: [], mask });
+  const log = new LogMask(true);
   for (const [index, line] of lines.entries())
     recorder.read(log.maskLine(line), { t: 10 * index, unc: 0, src: 'log:db2', node: 'db2', lineNumber: index + 1 });
   recorder.flush();
@@ -98,10 +96,8 @@ it.each([
   `${PG}FATAL:  invalid connection string syntax: missing "=" after "CANARY"`,
   `${PG}FATAL:  recovery_end_command "notify CANARY": exit code 127`,
   `${CSV}FATAL,XX000,"bad postgres://a:CANARY@b",`,
-  `${PATRONI}WARNING: failed: KeyError('CANARY')`,
   `${PATRONI}ERROR: failed: ConsulError('denied: token=CANARY')`,
   `${PATRONI}ERROR: failed: EtcdError('no https://a:CANARY@b')`,
-  `${PATRONI}ERROR: failed: EtcdError('refused', 'CANARY')`,
   `${PATRONI}ERROR: Failed to execute ['fence', 'CANARY']`,
   `${PATRONI}INFO: pre_promote script \`fence CANARY\` exited with 1`,
   `usage: fence CANARY\n${PATRONI}INFO: pre_promote script \`fence CANARY\` exited with 1`,

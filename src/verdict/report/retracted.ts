@@ -53,6 +53,8 @@ const RETRACTIONS: readonly { by: string; kind: string; applies: (tested: Tested
   },
 ];
 
+const RETRACTED = 'It passed, but a later release has retracted that pass.';
+
 /** Why a pass proves nothing, in a sentence; undefined if it stands. */
 export function explainRetraction(tested: Tested): string | undefined {
   const releases = tested.recordedBy ?? [tested.harnessVersion ?? null];
@@ -65,7 +67,7 @@ export function explainRetraction(tested: Tested): string | undefined {
 }
 
 /** What the reader of a stored run has to know if it passed, and a later release has retracted that pass. */
-export function describeRetractedRun(result: RunResult): string | undefined {
+function describeRetractedRun(result: RunResult): string | undefined {
   if (result.verdict !== 'pass') return undefined;
   // The index does not require the settings of a run.json.
   const settings = result.settings as RunResult['settings'] | undefined;
@@ -74,11 +76,19 @@ export function describeRetractedRun(result: RunResult): string | undefined {
     isStrict: settings?.['synchronous_mode_strict'] === 'on',
     hasService: result.clients?.some(({ service }) => service) === true,
     hasFunction: result.clients?.some(({ isFunction }) => isFunction) === true,
-    isOfDrill: result.drill !== undefined,
+    // Drills had a tag of their own until they became the scenarios of the list.
+    isOfDrill: (result.tags as RunResult['tags'] | undefined)?.includes('audit') === true,
     hasSeveralRoutes: (result.routes?.length ?? 0) > 1,
     hasSeveralFailovers: result.failovers.length > 1,
   });
   return reason && `Repeat this run. ${reason}`;
+}
+
+/** Returns a stored run's result, which is inconclusive if a later release has retracted its pass. */
+export function applyRetraction(result: RunResult): RunResult {
+  const cause = describeRetractedRun(result);
+  if (cause === undefined) return result;
+  return { ...result, verdict: 'inconclusive', isRetracted: true, headline: RETRACTED, cause, act: null };
 }
 
 /** For the headline of an index. */

@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { buildRequest, sendRequest, takeId, type Answer } from './request.js';
 import type { ServiceKeys } from './schema.js';
-import { createMask } from './secrets.js';
+import { rememberServiceSecrets } from './secrets.js';
 
 async function ask(listener: RequestListener, keys: ServiceKeys = {}, timeoutMs = 60_000): Promise<Answer> {
   const server = createServer(listener).listen(0, '127.0.0.1');
@@ -14,7 +14,8 @@ async function ask(listener: RequestListener, keys: ServiceKeys = {}, timeoutMs 
   const via = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   const service = { url: `http://localhost:${via.port}/`, ...keys };
   const variables = { SHOP: 'a/very"secret' };
-  const options = { via, timeoutMs, status: keys.status, answer: keys.answer, mask: createMask(service, variables) };
+  rememberServiceSecrets(service, variables);
+  const options = { via, timeoutMs, status: keys.status, answer: keys.answer };
   return sendRequest(buildRequest(service, variables, 7), { ...options, signals: [] });
 }
 
@@ -70,6 +71,6 @@ it('takes no answer for a success that is cut off or late', async () => {
 
 it('hides a secret that an error repeats, also where the quotation ends in it', async () => {
   const echo: RequestListener = ({ headers }, response) =>
-    response.writeHead(500).end('x'.repeat(192) + JSON.stringify(headers['x-shop']));
-  expect((await ask(echo, { headers: { 'X-Shop': '${SHOP}' } })).message).toMatch(/x"\*\*\*"$/);
+    response.writeHead(500).end('x'.repeat(191) + JSON.stringify(headers['x-shop']));
+  expect((await ask(echo, { headers: { 'X-Shop': '${SHOP}' } })).message).toMatch(/x"\[hidden\]$/);
 });
