@@ -468,7 +468,6 @@ describe('the drills', () => {
         readings: [WHOLE, after],
         shows: (name) => (name === 'leader-stop' ? shown : {}),
       });
-      console.log('DBG', printEnding(result));
       expect(printEnding(result)).toMatch(text);
       expect(printEnding(result)).toContain('Stopped early after leader-stop. 1 drill did not run.');
       expect(printEnding(result)).not.toContain('have not ended');

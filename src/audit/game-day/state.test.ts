@@ -88,7 +88,6 @@ it('derives from the steps which drills rewind, move the lead, restart a replica
     ...['leader-diverged', 'leader-kill', 'leader-network-loss', 'patroni-freeze', 'patroni-kill'],
   ]);
   expect(sparing('scheduled:switchover')).toEqual(['postmaster-kill', ...SPARE_LEADER].toSorted());
-  console.log('DBG', sparing('setting:work_mem'), sparing('billing'));
   expect(sparing('setting:work_mem')).toEqual(['postmaster-kill']);
   expect(sparing('billing')).toEqual([
     ...['every-node-leads', 'leader-stop', 'patroni-freeze', 'patroni-kill', 'postmaster-kill', 'switchover'],
