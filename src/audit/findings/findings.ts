@@ -14,6 +14,7 @@ import { describeEnactment } from '../runbook/preconditions.js';
 import type { Proof } from '../runbook/proof.js';
 import { quoteLog, withUsersNames } from './users-names.js';
 import { forecastMisses, rankByNeed } from '../plan/forecast.js';
+import { REPAIR_ARCHIVE } from '../../verdict/measure/writes/archive.js';
 import { renameNodes } from '../../verdict/report/node-names.js';
 
 /** The fixes as the runbook makes them, and what the drills say of each, by its rule. */
@@ -164,7 +165,8 @@ function withoutCause(harms: readonly Observation[], endings: Endings): Finding[
 }
 
 /** The remedy of the harm's own run. Most harms without a rule have none. */
-function advise({ sign, drill, run }: Observation, endings: Endings): string | undefined {
+function advise({ sign, check, drill, run }: Observation, endings: Endings): string | undefined {
+  if (check === 'archiving') return REPAIR_ARCHIVE;
   if (sign === 'program-refuses') return CORRECT_LINE;
   const ending = endings.get(drill);
   const result = ending && 'runs' in ending ? ending.runs.find((one) => one.run === run)?.result : undefined;

@@ -161,7 +161,7 @@ describe('every node leads', () => {
   it('names the node that does not follow, as the user calls it', async () => {
     expect(await judged({ 'every-node-leads': { ...stuck(), staysOut: true } })).toEqual({
       verdict: 'fail',
-      unmet: ['rto unknown', 'integrity missed'],
+      unmet: ['integrity missed'],
       harms: ['db1 did not follow db2'],
     });
   });

@@ -88,9 +88,10 @@ it('derives from the steps which drills rewind, move the lead, restart a replica
     ...['leader-diverged', 'leader-kill', 'leader-network-loss', 'patroni-freeze', 'patroni-kill'],
   ]);
   expect(sparing('scheduled:switchover')).toEqual(['postmaster-kill', ...SPARE_LEADER].toSorted());
-  expect(sparing('setting:work_mem')).toEqual(['postmaster-kill']);
+  expect(sparing('setting:work_mem')).toEqual(['postmaster-kill', 'replica-network-loss']);
   expect(sparing('billing')).toEqual([
-    ...['every-node-leads', 'leader-stop', 'patroni-freeze', 'patroni-kill', 'postmaster-kill', 'switchover'],
+    ...['every-node-leads', 'leader-stop', 'patroni-freeze', 'patroni-kill', 'postmaster-kill'],
+    ...['replica-patroni-kill', 'replica-postmaster-kill', 'switchover'],
   ]);
 });
 

@@ -11,7 +11,7 @@ import { drillOutcomes, resultsOf } from '../findings/outcomes.js';
 import { planAudit } from '../plan/plan.js';
 import type { AuditResult } from '../result.js';
 import { endingsOf, type Shown } from '../testing/runs.js';
-import { drop, OBJECTIVES, writeCluster } from '../../rules/testing/sample.js';
+import { drop, OBJECTIVES, writeWithUnit } from '../../rules/testing/sample.js';
 import { auditStatically, terminalOf } from '../testing/static-audit.js';
 import { verdictOf } from '../findings/verdict.js';
 import { describeCaveats } from './caveats.js';
@@ -21,7 +21,7 @@ import { auditPage } from './page.js';
 import { describeState } from './words.js';
 import type { FoundRun } from '../../verdict/report/run-index/run-index.js';
 
-const files = writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), { change: drop('failsafe_mode') });
+const files = writeWithUnit(mkdtempSync(join(tmpdir(), 'audit-')), { change: drop('failsafe_mode') });
 const input = await readInput(files);
 
 /** An audit of a sample without failsafe mode, with only these drills. */

@@ -17,7 +17,7 @@ function timers(ttl: number, loop: number, retry: number): Change {
 
 describe('has no name of the twin, and a fix or a reason for each warning:', () => {
   it.for([
-    ['no file', {}, { patroni: [], haproxy: undefined }],
+    ['no file', {}, { patroni: [], haproxy: undefined, paths: undefined }],
     ['only HAProxy', { change: drop('server db3') }, { patroni: [] }],
     [
       'one node',

@@ -9,8 +9,8 @@ const OF_REJOIN: readonly Situation[] = ['each-node-leads', 'divergence'];
 const BEARINGS: readonly (readonly [setting: RegExp, when: readonly Situation[]])[] = [
   [/^(ttl|loop_wait|retry_timeout)$/, [...OF_LEADER, ...OF_DCS, 'standby-gone']],
   [/synchronous_/, [...OF_LEADER, 'standby-gone', 'network-blip', 'dcs-gone', 'each-node-leads']],
-  [/^(failsafe_mode|restapi\.allowlist)$/, [...OF_DCS, 'leader-silent']],
-  [/^(watchdog\.|unit device)/, [...OF_DCS, 'patroni-hangs', 'patroni-dies', 'leader-silent', 'each-node-leads']],
+  [/^(failsafe_mode|restapi\.allowlist)$/, [...OF_DCS, 'leader-cut']],
+  [/^(watchdog\.|unit device)/, [...OF_DCS, 'patroni-hangs', 'patroni-dies', 'leader-cut', 'each-node-leads']],
   [/^unit /, ['patroni-dies']],
   [/^primary_start_timeout$/, ['postgres-dies']],
   [/^maximum_lag_on_failover$/, [...OF_LEADER, 'each-node-leads']],

@@ -15,6 +15,7 @@ import { isLasting } from '../../scenario/file/worst-case.js';
 const OF_PROXY: readonly string[] = ['haproxy', 'pgbouncer'];
 /** The leader gets ahead of its replicas for no longer than wal_sender_timeout. */
 const LONGEST_DIVERGENCE_MS = 60_000;
+const MAY_FAIL_OVER = { leader: 'any', timeline: 'any', lostWrites: { sync: 0, async: 'bounded' } } as const;
 
 /** Fits a scenario from the list of failures to the user's cluster, where that takes more than its timers. */
 export async function fitFailure(scenario: Scenario, { routes }: Scenario['stack'], standard: Standard): Promise<void> {
@@ -23,7 +24,7 @@ export async function fitFailure(scenario: Scenario, { routes }: Scenario['stack
   // The load takes the user's route, whatever ours is called.
   delete scenario.stack.routes;
   if (routes) scenario.stack.routes = routes;
-  for (const fit of [fitRound, fitDivergence, fitLagLimit, fitConsumer, fitRealHosts]) fit(scenario, standard);
+  for (const fit of [fitRound, fitDivergence, fitLagLimit, fitConsumer, fitHolder, fitRealHosts]) fit(scenario, standard);
   await fitPooler(scenario, standard);
 }
 
@@ -86,18 +87,27 @@ async function fitPooler({ acceptance, steps, stack }: Scenario, { configuration
   if (address === 'shared') Object.assign(step, { signal: 'keep-down', hold: lasting(15_000) });
 }
 
-/** On a real cluster, the real supervisor decides when a killed program returns, and a host dies with all its programs. */
+/** The host of the virtual IP dies with all its programs, and one of those may be the leader. */
+function fitHolder(scenario: Scenario, { configuration: { entrance } }: Standard): void {
+  const step = listFaults(scenario.steps).find(({ fault, target }) => fault === 'kill' && target === 'vip-holder');
+  if (!step || !(scenario.stack.project ?? entrance?.isBesideNodes)) return;
+  Object.assign(step, { wholeHost: true });
+  if (entrance?.isBesideNodes) setLimits(scenario, MAY_FAIL_OVER);
+}
+
+/** On a real cluster, the real supervisor decides when a killed program returns. */
 function fitRealHosts(scenario: Scenario, standard: Standard): void {
-  const { patroni, entrance } = standard.configuration;
+  const { patroni } = standard.configuration;
   const [{ project }, [step]] = [scenario.stack, listFaults(scenario.steps)];
   if (!project || !step) return;
   scenario.failoverTimeout ??= lasting(findFailoverWaitMs(standard));
   const killsPatroni =
     step.target === 'leader' && 'signal' in step && step.process === 'patroni' && step.signal === 'kill';
-  // An earlier heal would hide the failover, and a second primary.
-  if (killsPatroni) step.hold = lasting(patroni.ttlMs + 2 * patroni.loopWaitMs + 10_000);
-  if (killsPatroni || (step.fault === 'kill' && step.target === 'vip-holder' && entrance?.isBesideNodes))
-    setLimits(scenario, { leader: 'any', timeline: 'any', lostWrites: { sync: 0, async: 'bounded' } });
+  if (killsPatroni) {
+    // An earlier heal would hide the failover, and a second primary.
+    step.hold = lasting(patroni.ttlMs + 2 * patroni.loopWaitMs + 10_000);
+    setLimits(scenario, MAY_FAIL_OVER);
+  }
   if (step.target === 'active-haproxy' && runsElsewhere(project))
     Object.assign(step, { fault: 'process', process: 'haproxy', signal: 'kill' });
 }

@@ -105,6 +105,8 @@ function addMistakes(causes: readonly Cause[], failed: readonly Check[], analysi
     named.add(mistake);
     const explanation = [cause.explanation, describeMistake(mistake)].filter(Boolean).join(' ');
     const parts = splitMistake(mistake, analysis.scenario);
+    // No fix of a rule brings back a member of the user's own cluster.
+    if (analysis.scenario.stack.project && cause.check === 'rejoin') return { ...cause, explanation };
     return { ...cause, ...(cause.check !== 'configuration' && { explanation }), remedy: mistake.remedy, ...parts };
   };
   const first = causes.map((cause) => {
