@@ -18,6 +18,8 @@ import { askAboutGuesses } from './list-guesses.js';
 import { isBesideProxy, locksOut } from './list-untested.js';
 import { findRuledOut } from './list-warnings.js';
 import type { Question } from './question.js';
+import { unfencedLeader } from '../kinds/unfenced-leader.js';
+import { NO_DEVICE } from '../kinds/units.js';
 
 /** Returns what the twin leaves out or assumes, as far as it can change the answer to the question. */
 export function listFileDoubts(question: Question): FileDoubt[] {
@@ -31,6 +33,7 @@ export function listFileDoubts(question: Question): FileDoubt[] {
       question,
     ),
     ...listOfWarnings(question),
+    ...listOfWatchdog(question),
     ...listOfLockOuts(question),
     ...listOfTimers(question),
     ...listOfCommits(question),
@@ -83,6 +86,8 @@ function listHarms(untested: Untested, { failure, warnings, standard }: Question
   return isOfRoute ? [...harms, 'outage-of-route'] : harms;
 }
 
+const OF_DEAD_ROUTE: HarmKind[] = ['outage', 'hang', 'unanswered', 'read-outage'];
+
 /** Returns the warnings that would decide the question if their assumptions were true. */
 function listOfWarnings(question: Question): FileDoubt[] {
   const { warnings, standard, failure, asked } = question;
@@ -101,10 +106,25 @@ function listOfWarnings(question: Question): FileDoubt[] {
     const [place = 'Your configuration'] = listBlamedLines(warning, question);
     const reason = `${place} may rule this result out: ${text}. That assumes ${restsOn.subject}: ${restsOn.assumed}.`;
     const questions = [askAboutAssumption(warning, question)];
+    if (warning.actedOut)
+      return [{ reason, step: describeAnswer(restsOn, question), questions, affects, mayCause: OF_DEAD_ROUTE }];
     // A test cluster that does not form has only acted out the assumption.
     const causes = warning.symptoms?.some(({ harm }) => harm === 'no-cluster') ? ['no-cluster'] : [];
     return [{ reason, step: describeAnswer(restsOn, question), questions, rule: about, affects, mayCause: causes }];
   });
+}
+
+/** A twin has no watchdog unless the files tell of one, so its hung leader may be a second primary that yours is not. */
+function listOfWatchdog(question: Question): FileDoubt[] {
+  const { warnings, standard, failure, input } = question;
+  const warning = warnings.find(({ about }) => about === unfencedLeader.name);
+  const isUnknown = standard.configuration.hasWatchdog === undefined && !input.stack.project;
+  if (!warning || !isUnknown || !failure.situations.includes('patroni-hangs')) return [];
+  const reason = 'Your files do not say whether the hosts have a watchdog device, and the test cluster has none.';
+  const questions = [askAboutAssumption({ ...warning, restsOn: NO_DEVICE }, question)];
+  return [
+    { reason, step: describeAnswer(NO_DEVICE, question), questions, affects: [], mayCause: ['split-brain', 'loss'] },
+  ];
 }
 
 /** Returns the logins and routes that a failover cuts off. Only the user knows whether an application needs them. */
