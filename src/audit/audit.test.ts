@@ -42,7 +42,7 @@ async function audit(drills: string, objectives: Objectives, before: NonNullable
         batches.at(-1)?.push(change && name !== 'rehearsal' ? `${name} changed` : name);
         const downMs = shown.downMs ?? 30_000;
         // The timers explain a long outage, unless the test has given it another reason.
-        const ttlMs = downMs > 30_000 && !shown.isBusy && !shown.spoil ? downMs - 2500 : 20_000;
+        const ttlMs = downMs > 30_000 && !shown.isBusy && !shown.spoil && !shown.untilHeal ? downMs - 2500 : 20_000;
         await onEnd(job, await carryOut(job, { downMs, ttlMs, ...shown }));
       }
     },

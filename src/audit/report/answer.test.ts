@@ -104,7 +104,7 @@ describe('the headline', () => {
     const result = await auditStatically({});
     const left = [{ path: 'etcd.j2', why: 'a template' }];
     expect(describeCaveats({ ...result, files: result.files && { ...result.files, left } })).toMatch(
-      /^Judged: \S*db1\.yml, .*haproxy\.cfg\. Not judged: etcd\.j2; PgBouncer, etcd/,
+      /^Judged: \S*db1\.yml, .*haproxy\.service\. Not judged: etcd\.j2; PgBouncer, etcd/,
     );
   });
 

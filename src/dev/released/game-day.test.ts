@@ -31,7 +31,7 @@ const reworded = JSON.parse(
 ) as AuditResult;
 
 function rename(result: AuditResult): unknown {
-  return JSON.parse(JSON.stringify(result).replaceAll(/(?<=")[a-z-]+(?=")/g, upgradeName));
+  return JSON.parse(JSON.stringify(result).replaceAll(/(?<=")[a-z-]+(?="(?!:))/g, upgradeName));
 }
 
 /** A copy of the game day, as if it had begun here. */
