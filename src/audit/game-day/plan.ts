@@ -27,6 +27,7 @@ import type { StateReading } from '../../cluster/state/reading.js';
 import { refuseState } from '../../cluster/state/registry.js';
 import { isLacking, predictImpact, stakesOf } from '../../targets/shared/stakes.js';
 import { Duration } from '../../core/duration.js';
+import { traitsOf } from '../../scenario/faults/registry.js';
 import { listFailures } from '../../scenario/file/failures.js';
 import { stepSchema } from '../../scenario/steps/registry.js';
 
@@ -177,7 +178,7 @@ function withRound(drill: Drill, { turns }: Round, standard: Standard): Drill {
 function withoutKill(drill: Drill): Drill {
   const title = 'The leader is cut off ahead of its replicas, and returns';
   const cut = stepSchema.parse({ fault: 'partition', target: 'leader', hold: 'until-failover' });
-  const replace = (step: Step): Step => ('fault' in step && step.fault === 'kill' ? cut : step);
+  const replace = (step: Step): Step => ('fault' in step && traitsOf(step).killsOnce === 'container' ? cut : step);
   return {
     ...drill,
     title,

@@ -29,7 +29,8 @@ const proxy = (check = 'option httpchk GET /primary', b = 'b:5432 check port 800
 const mounting = (name: string): string => `image: own, command: patroni /p.yml, volumes: ['./${name}.yml:/p.yml']`;
 const spilo = (name: string, scope = 'shop'): string =>
   `image: spilo-17, hostname: ${name}, environment: { SCOPE: ${scope}, ETCD3_HOSTS: 'store:2379' }`;
-const DOOR = "  door: { image: 'haproxy:3.2', volumes: ['./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg'] }\n";
+const DOOR =
+  "  door: { image: 'haproxy:3.2', restart: always, volumes: ['./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg'] }\n";
 const compose = (define: (name: string) => string, more = ''): string => `services:
   store:
     image: coreos/etcd:v3.5.16
@@ -97,7 +98,8 @@ describe.skipIf(lacksCompose)('each printed step gets further', () => {
 
   it.each(['autobase', 'pigsty', 'percona', 'patroni'])('with no step left in the example %s', async (name) => {
     const root = join(examples, name);
-    expect(await followSteps(root, {}, [root, '--accept', 'no-failsafe=as published'])).toEqual(['0']);
+    const accepted = ['no-failsafe', 'single-proxy'].flatMap((rule) => ['--accept', `${rule}=as published`]);
+    expect(await followSteps(root, {}, [root, ...accepted])).toEqual(['0']);
   });
 });
 

@@ -32,7 +32,7 @@ export function listSingleProxies(input: Input): Configuration['singleProxies'] 
   const entrance = entranceOf(input);
   if (!entrance || entrance.address) return undefined;
   const { proxies, poolers } = wayOf(input.stack);
-  const counts = { haproxy: proxies.length, pgbouncer: entrance.program === 'pgbouncer' ? poolers.length : 0 };
+  const counts = { haproxy: proxies.length, pgbouncer: POOLER_NAMES.includes(entrance.program) ? poolers.length : 0 };
   return PROXY_NAMES.filter((program) => counts[program] === 1).map((program) => {
     const restart = input.stack.layout?.proxies?.[program];
     return { program, downMs: restart && findProxyDowntimeMs(restart) };

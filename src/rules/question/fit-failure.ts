@@ -1,7 +1,9 @@
+import { isPooler } from '../../cluster/topology/programs/program.js';
 import { runsElsewhere } from '../../cluster/topology/project.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
 import { Duration } from '../../core/duration.js';
 import { withConsumer } from '../../deployment/input/consumer-stack.js';
+import { traitsOf } from '../../scenario/faults/registry.js';
 import { expectSchema } from '../../scenario/file/expect-schema.js';
 import type { Scenario, ScenarioInput } from '../../scenario/file/schema.js';
 import { listFaults } from '../../scenario/file/steps.js';
@@ -83,13 +85,13 @@ async function fitPooler({ acceptance, steps, stack }: Scenario, { configuration
   if (!step || !acceptance?.needs.includes('pgbouncer')) return;
   const { services } = stack.project ?? (await topologyOf(stack));
   const { address } = configuration.entrance ?? {};
-  step.target = address ? 'vip-holder' : (services.find(({ role }) => role === 'pgbouncer')?.name ?? step.target);
+  step.target = address ? 'vip-holder' : (services.find(({ role }) => isPooler(role))?.name ?? step.target);
   if (address === 'shared') Object.assign(step, { signal: 'keep-down', hold: lasting(15_000) });
 }
 
 /** The host of the virtual IP dies with all its programs, and one of those may be the leader. */
 function fitHolder(scenario: Scenario, { configuration: { entrance } }: Standard): void {
-  const step = listFaults(scenario.steps).find(({ fault, target }) => fault === 'kill' && target === 'vip-holder');
+  const step = listFaults(scenario.steps).find((one) => one.target === 'vip-holder' && traitsOf(one).killsOnce === 'container');
   if (!step || !(scenario.stack.project ?? entrance?.isBesideNodes)) return;
   Object.assign(step, { wholeHost: true });
   if (entrance?.isBesideNodes) setLimits(scenario, MAY_FAIL_OVER);

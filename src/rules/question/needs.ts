@@ -1,3 +1,4 @@
+import { isPooler } from '../../cluster/topology/programs/program.js';
 import type { AcceptanceEntry, Need } from '../../scenario/file/acceptance-schema.js';
 import type { Standard } from '../weigh/standard.js';
 
@@ -23,11 +24,11 @@ const NEEDS: Readonly<Record<Need, { what: string; isMet: (standard: Standard) =
   haproxy: {
     what: 'HAProxy',
     isMet: ({ configuration: { entrance, proxy } }) =>
-      !!entrance?.count && (entrance.program === 'haproxy' || proxy !== undefined),
+      !!entrance?.count && (!isPooler(entrance.program) || proxy !== undefined),
   },
   pgbouncer: {
     what: 'a PgBouncer to which applications connect',
-    isMet: ({ configuration: { entrance } }) => entrance?.program === 'pgbouncer',
+    isMet: ({ configuration: { entrance } }) => !!entrance && isPooler(entrance.program),
   },
   'virtual-ip': {
     what: 'a virtual IP that several proxies share',
