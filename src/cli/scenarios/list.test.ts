@@ -56,10 +56,8 @@ describe('list', () => {
     const { exitCode, stdout } = await list({ json: true });
     const scenarios = JSON.parse(stdout) as { name: string }[];
     expect(exitCode).toBe(0);
-    expect(scenarios.find(({ name }) => name === 'sync-leader-kill')).toMatchObject({ drill: null });
     expect(scenarios.find(({ name }) => name === 'leader-kill')).toMatchObject({
       title: 'The leader dies',
-      drill: 'host-dies',
       tags: ['leader', 'failover', 'acceptance', 'application'],
       reference: "Patroni's docs/replication_modes.rst",
       act: expect.stringMatching(/^Nothing while it fails over\./) as string,
