@@ -1,7 +1,14 @@
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { planAudit } from '../../audit/plan/plan.js';
 import { objectivesOf } from '../../audit/findings/objectives.js';
+import type { Source } from '../../cluster/source/source.js';
+import { resolveStack } from '../../cluster/topology/resolve-stack.js';
+import { describeGap } from '../../deployment/sources/ansible/doubts.js';
+import { importSource } from '../../deployment/sources/import-stack.js';
+import { parseImported } from '../../deployment/sources/parse-imported.js';
+import { applyRules } from '../question/apply-rules.js';
 import { listTableRows } from '../../cluster/topology/cluster-table.js';
 import { resolveChoices } from '../../commands/request/choices.js';
 import { addAnswers } from '../../deployment/input/answers.js';
@@ -302,4 +309,55 @@ it('advises the line for an option that an error names as data', async () => {
     'hint',
     expect.stringContaining(`${join(folder, 'audit-answers.yaml')}:\n  --env-file: FILE`),
   );
+});
+
+/** Asks about a dead leader, after a change to the source that only Ansible's renderer would make. */
+async function askChanged(files: Tree, change: (source: Source) => Source) {
+  const { imported: loose } = await readInput(await addAnswers({ paths: [writeTree(files)] }, () => undefined));
+  if (!loose) throw new Error('nothing was imported');
+  const imported = await importSource(change(loose.source));
+  const stack = await parseImported(imported, {});
+  const scenario = await loadToRun(await findScenario('leader-kill'), {
+    userStack: { ...stack, file: 'cluster' },
+    userOptions: { rtoMs: 45_000 },
+    consultRules: (one) => applyRules(one, { imported, stack }),
+  });
+  return findForegone(scenario)?.verdict ?? 'open';
+}
+
+describe("a host that has only its inventory's address", () => {
+  const narrow = (text: string): string => text.replace('replicator 0.0.0.0/0', 'replicator 10.0.0.0/24');
+  const files = Object.fromEntries(Object.entries(nodes(THREE_MEMBERS)).map(([name, text]) => [name, narrow(text)]));
+  const addHosts = (source: Source): Source => ({
+    ...source,
+    launches: source.launches.map((launch, index) => ({
+      ...launch,
+      host: { name: `db${index + 1}`, addresses: [`192.0.2.1${index + 1}`, `198.18.0.${index + 1}`] },
+    })),
+  });
+  const state = (prefix: string): Tree =>
+    answer(files, `cluster:\n  addresses: { db1: ${prefix}1, db2: ${prefix}2, db3: ${prefix}3 }\n`);
+
+  it.for<[string, Tree]>([
+    ['inconclusive', files],
+    ['open', state('10.0.0.')],
+    ['fail', state('192.0.2.1')],
+  ])('and a pg_hba for another network is %s', async ([expected, tree]) => {
+    expect(await askChanged(tree, addHosts)).toBe(expected);
+  });
+});
+
+it('predicts the miss of a written ttl before it asks about a missing role', async () => {
+  const role = describeGap({ cause: 'role', name: 'acme.postgresql', at: ['site.yml', 2] }, 'cluster');
+  const addRole = (source: Source): Source => ({ ...source, differences: [role] });
+  expect(await askChanged(nodes(THREE_MEMBERS, [1, 2, 3], { ttl: 100 }), addRole)).toBe('likely-fail');
+  expect(await askChanged(nodes(THREE_MEMBERS), addRole)).toBe('inconclusive');
+});
+
+it('lets the superuser replicate where the pg_hba is ours', async () => {
+  const own = (text: string): string =>
+    text.replace(/ {2}pg_hba.*\n/, '').replace('replicator, password: two', 'postgres, password: one');
+  const { stack } = await prepare({ 'db1.yml': own(node(1, THREE_MEMBERS)), 'db2.yml': own(node(2, THREE_MEMBERS)) });
+  const { topology } = await resolveStack(stack);
+  expect(await readFile(topology.composeFile, 'utf8')).toContain('host all,replication all all md5');
 });
