@@ -189,7 +189,7 @@ describe('a user who follows the steps', () => {
   it('is told which timers Patroni replaces', async () => {
     const root = writeTree({ 'patroni.yml': PATRONI.replace('retry_timeout: 10', 'retry_timeout: 30') });
     const { stdout } = await validateCommand({ files: [], config: [root] });
-    expect(stdout).toMatch(/Patroni replaces .*\n +loop_wait: 10 .* runs as 1 s\n +retry_timeout: 30 .* runs as 14 s/);
+    expect(stdout).toMatch(/Patroni runs loop_wait: 10 .* as 1 s\n.*Patroni runs retry_timeout: 30 .* as 14 s/);
   });
 
   it.each([

@@ -192,7 +192,7 @@ it('validate says once, beside its scenarios, what is assumed and which timers P
   await validateCommand({ files: ['leader-kill', 'switchover'], config: [folder] });
   const text = write.mock.calls.map(([one]) => String(one)).join('');
   expect(text.match(/Patroni runs ttl.* as 20 s/g)).toHaveLength(1);
-  expect(text).toContain('(? marks a guess)');
+  expect(text).toContain('node2?');
 });
 
 describe.runIf(hasCompose)('the summary of a project', () => {
