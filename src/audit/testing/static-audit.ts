@@ -7,12 +7,12 @@ import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { Audit } from '../audit.js';
 import { readInput, type InputOptions, type Stack } from '../../deployment/input/input.js';
 import { planAudit, type Plan } from '../plan/plan.js';
-import { renderJUnit } from '../report/junit.js';
+import { renderAuditJUnit } from '../report/junit.js';
 import { auditPage } from '../report/page.js';
 import { renderTerminal } from '../report/terminal.js';
 import type { AuditResult } from '../result.js';
 import type { AuditStore } from '../twin/store.js';
-import { OBJECTIVES, writeCluster, type Variation } from '../../rules/testing/sample.js';
+import { OBJECTIVES, writeWithUnit, type Variation } from '../../rules/testing/sample.js';
 import { PROBLEMS } from '../../rules/registry.js';
 
 /** `audit --static` of a variation of the sample, which stores nothing. */
@@ -24,7 +24,7 @@ export async function auditStatically(
   const directory = mkdtempSync(join(tmpdir(), 'audit-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const { objectives = OBJECTIVES } = variation;
-  const files = { ...writeCluster(directory, variation), ...options };
+  const files = { ...writeWithUnit(directory, variation), ...options };
   const plan = await planAudit(await readInput(files), objectives);
   return (await writeStatically({ ...plan, chosenFixes }, files)).result;
 }
@@ -42,7 +42,7 @@ export async function writeStatically(
   const request = { ...files, ...plan.standard.objectives, seed: 1, startedAt: '2026-01-01T00:00:00Z' };
   let patch: string | null = null;
   let runbookPatch: string | null = null;
-  const write: AuditStore['write'] = (_result, alone, whole = null) => {
+  const write: AuditStore['write'] = (_result, _runs, alone, whole) => {
     [patch, runbookPatch] = [alone, whole];
     return Promise.resolve();
   };
@@ -60,7 +60,7 @@ export function formsOf(result: AuditResult): string[] {
   return [
     toHtml(page),
     toMarkdown(page),
-    renderJUnit(result),
+    renderAuditJUnit(result, []),
     terminalOf(result),
     terminalOf(result, { verbose: true }),
   ];

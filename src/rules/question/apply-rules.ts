@@ -24,6 +24,7 @@ import { formQuestion, type Question } from './question.js';
 import { findFailoverWaitMs } from './durations.js';
 import { listSettingLines } from './setting-lines.js';
 import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
+import { outlastRtoOnCluster } from './fit-failure.js';
 
 /**
  * Adds to a scenario what the rules know about the user's cluster: the warnings and doubts that concern its failure, and
@@ -43,6 +44,7 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
     untested: [...(await listUnsaved(scenario, read.stack)), ...listUntested(question), ...listProxyRemarks(question)],
     accepted: listAccepted(question),
   };
+  if (scenario.stack.project) outlastRtoOnCluster(scenario, question.standard);
   // On a real cluster, each move would be one more switchover.
   if (scenario.isWorstCase && !scenario.stack.project) arrangeWorstCase(question);
 }
@@ -51,11 +53,15 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
 export async function askRules(scenario: Scenario, read: Partial<Input>): Promise<Question> {
   const ofFiles: Input = { ...read, stack: scenario.stack, ownStack: read.stack };
   const input = scenario.userOptions?.set ? applySet(ofFiles) : ofFiles;
-  const answersFile = read.answersFile ?? ANSWERS_FILE;
+  return formQuestion(scenario, await addAcceptances(input));
+}
+
+/** Adds what the user has accepted in the file of answers, unless a command has read that. @throws as applyRules */
+export async function addAcceptances(input: Input): Promise<Input> {
+  const answersFile = input.answersFile ?? ANSWERS_FILE;
   const acceptFile = !input.stack.project && existsSync(answersFile) ? [answersFile] : [];
   const parts = listUntestedParts(input).map(({ name }) => name);
-  const accepted = await readAcceptances({ acceptFile }, parts);
-  return formQuestion(scenario, { ...input, answersFile, accepted });
+  return { ...input, answersFile, accepted: input.accepted ?? (await readAcceptances({ acceptFile }, parts)) };
 }
 
 function arrangeWorstCase(question: Question): void {
