@@ -39,6 +39,10 @@ export const clusterTableSchema = z.strictObject({
   hosts: z.array(hostSchema),
   writes: routeSchema,
   reads: routeSchema,
+  assumedHaproxy: z
+    .string()
+    .optional()
+    .describe("HAProxy's release is taken to be one that freezes no connections. This says how to test another."),
 });
 
 export type ClusterTable = z.infer<typeof clusterTableSchema>;
@@ -51,8 +55,13 @@ export function nameProgram(program: string): string {
   return new Map<string, string>(Object.entries(TABLE_TITLES)).get(program) ?? program;
 }
 
+const ASSUMED_HAPROXY: [string, string] = [
+  'release',
+  'HAProxy 3.2?; 2.8 to 3.1 can freeze new connections in a failover',
+];
+
 /** Returns a label and a text for each host and route. A guess ends in `?`. */
-export function listTableRows({ hosts, writes, reads }: ClusterTable): [string, string][] {
+export function listTableRows({ hosts, writes, reads, assumedHaproxy }: ClusterTable): [string, string][] {
   const mark = (text: string, guessed: boolean | undefined): string => (guessed ? `${text}?` : text);
   const formatHost = ({ address, programs }: TableHost): string =>
     programs
@@ -67,5 +76,6 @@ export function listTableRows({ hosts, writes, reads }: ClusterTable): [string, 
     ...hosts.map((host): [string, string] => [mark(host.name, host.isGuess), formatHost(host)]),
     ['writes', formatRoute(writes)],
     ['reads', formatRoute(reads)],
+    ...(assumedHaproxy === undefined ? [] : [ASSUMED_HAPROXY]),
   ];
 }

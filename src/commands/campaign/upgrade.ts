@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { isMapping } from '../../cluster/topology/pass-through-settings.js';
 import { ChaosError } from '../../core/errors.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
-import { upgradeSteps } from '../../scenario/file/upgrade.js';
+import { isFilterRemark, upgradeSteps } from '../../scenario/file/upgrade.js';
 import type { Campaign } from './campaign.js';
 import { planStored } from './plan.js';
 import { summarizeSetup } from './setup.js';
@@ -13,7 +13,26 @@ import { summarizeSetup } from './setup.js';
  */
 export function upgradeCampaign(stored: unknown): unknown {
   if (!isMapping(stored)) return stored;
-  return { ...stored, steps: upgradeSteps(stored['steps']), comparison: upgradeComparison(stored['comparison']) };
+  const { steps, comparison, cells } = stored;
+  return {
+    ...stored,
+    steps: upgradeSteps(steps),
+    comparison: upgradeComparison(comparison),
+    ...(Array.isArray(cells) && { cells: cells.map(upgradeCell) }),
+  };
+}
+
+function upgradeCell(cell: unknown): unknown {
+  if (!isMapping(cell) || !Array.isArray(cell['rounds'])) return cell;
+  return { ...cell, rounds: cell['rounds'].map(dropFilterRemark) };
+}
+
+/** The report of the round itself still has that assumption. */
+function dropFilterRemark(round: unknown): unknown {
+  if (!isMapping(round) || !isMapping(round['advice'])) return round;
+  const { notTested } = round['advice'];
+  if (!Array.isArray(notTested)) return round;
+  return { ...round, advice: { ...round['advice'], notTested: notTested.filter((one) => !isFilterRemark(one)) } };
 }
 
 /** A comparison once was only about the main outage, and had one sentence. */

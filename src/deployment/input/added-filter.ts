@@ -16,5 +16,5 @@ export function findFilteredPort({ stack, running, imported }: Input): 'write' |
 
 /** `step` names the release, as an imperative in lower case. */
 export function describeAddedFilter(step: string): string {
-  return `HAProxy 2.8 to 3.1 can freeze new connections with shutdown-sessions, and we added \`filter ${UNFREEZING_FILTER}\` against that. To test your release, ${step}.`;
+  return `HAProxy 2.8 to 3.1 can freeze new connections with shutdown-sessions, which the test cluster prevents with \`filter ${UNFREEZING_FILTER}\`. To test your release, ${step}.`;
 }

@@ -3,10 +3,21 @@ import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
 import { topologyOf, type Topology } from '../../cluster/topology/topology.js';
 import { showNode } from '../../core/node-names.js';
 import { tabulate, tabulateImport } from '../sources/table/tabulate.js';
+import { describeAddedFilter, findFilteredPort } from './added-filter.js';
+import { ANSWERS_FILE } from './answers.js';
 import { findDeployment, type Input } from './input.js';
 
 /** Returns the table of the user's cluster. */
 export async function tabulateCluster(input: Input): Promise<ClusterTable> {
+  const table = await tabulateHosts(input);
+  if (!findFilteredPort(input)) return table;
+  const step = input.imported
+    ? `add \`--running haproxy: X.Y.Z\` to ${input.answersFile ?? ANSWERS_FILE}`
+    : 'import your files with `--running haproxy=X.Y.Z`';
+  return { ...table, assumedHaproxy: describeAddedFilter(step) };
+}
+
+async function tabulateHosts(input: Input): Promise<ClusterTable> {
   const { stack, imported } = input;
   if (imported) return tabulateImport(imported);
   const topology = await topologyOf(stack);

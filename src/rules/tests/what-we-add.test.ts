@@ -32,7 +32,7 @@ describe("our filter against HAProxy's frozen connections", () => {
     const answers = release && { 'audit-answers.yaml': `--running haproxy: ${release}\n` };
     const { filesSay, stack } = await prepare(write({ ...answers }, change));
     expect({
-      isNamed: filesSay?.untested?.some(({ text }) => text.includes('filter trace quiet')),
+      isNamed: filesSay?.cluster?.assumedHaproxy !== undefined,
       isAdded: stack.settings.haproxyWorkaround !== false,
     }).toEqual(expected);
   });

@@ -1,15 +1,17 @@
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
+import type { Change } from '../../cluster/topology/changes.js';
 import { isMapping } from '../../cluster/topology/pass-through-settings.js';
 import { CLOSED_PORT } from '../../cluster/topology/layout.js';
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { upgradeTarget } from '../../history/upgrade.js';
+import type { FileRemark } from './files-say.js';
 import { upgradeDrill } from './upgrade-drill.js';
 
 // These functions get YAML that no schema has checked yet. What they do not recognize stays, for the schema to refuse.
 
 /** Gives a stored scenario today's spellings, and leaves one of today as it is. */
 export function upgradeScenario(stored: unknown): unknown {
-  return updateKeys(upgradeNodeNames(upgradeDrill(stored)), {
+  return updateKeys(upgradeFilterRemark(upgradeNodeNames(upgradeDrill(stored))), {
     stack: upgradeStack,
     steps: upgradeSteps,
     change: (change) => updateKeys(change, { before: upgradeStack, after: upgradeStack }),
@@ -43,6 +45,28 @@ function upgradeNodeNames(stored: unknown): unknown {
   const { nodeNames, ...filesSay } = stored['filesSay'];
   if (nodeNames === undefined) return stored;
   return { ...stored, stack: { ...stored['stack'], nodeNames }, filesSay, hasResolvedNames: true };
+}
+
+function upgradeFilterRemark(stored: unknown): unknown {
+  if (!isMapping(stored) || !isMapping(stored['filesSay']) || !isMapping(stored['stack'])) return stored;
+  const { filesSay, stack } = stored;
+  const [untested, changes = []] = [filesSay['untested'], stack['changes']];
+  if (!Array.isArray(untested) || !Array.isArray(changes) || !untested.some(isFilterRemark)) return stored;
+  return {
+    ...stored,
+    stack: { ...stack, changes: [...changes, ...untested.filter(isFilterRemark).map(toFilterChange)] },
+    filesSay: { ...filesSay, untested: untested.filter((one) => !isFilterRemark(one)) },
+  };
+}
+
+/** Up to 0.16, the assumption about HAProxy's release stood under "Not tested", and had no rule's name. */
+export function isFilterRemark(remark: unknown): boolean {
+  return valueAt(remark, ['text']) === 'Frozen connections: we added `filter trace quiet`.';
+}
+
+/** Those runs have no table of the cluster, so the assumption joins their differences. */
+export function toFilterChange({ text, detail = text, at = [] }: Pick<FileRemark, 'text' | 'detail' | 'at'>): Change {
+  return { at: at[0] ?? 'haproxy.cfg', was: "HAProxy's release", why: detail, kind: 'premise' };
 }
 
 /** The keys of a step that name nodes. */

@@ -131,7 +131,10 @@ export function describeRun(
 /** A terminal has shown the table before the run. */
 function clusterSection({ understood }: RunResult): Block {
   if (!understood) return false;
-  const blocks = [{ rows: listTableRows(understood) }, soft('The programs of a host die together. ? marks a guess.')];
+  const blocks = [
+    { rows: listTableRows(understood) },
+    soft(coded(`The programs of a host die together. ? marks a guess. ${understood.assumedHaproxy ?? ''}`.trim())),
+  ];
   return { id: 'cluster', title: 'The cluster that was tested', foldedIn: ['markdown', 'terminal'], blocks };
 }
 

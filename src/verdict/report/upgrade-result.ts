@@ -1,5 +1,6 @@
 import { durationOf, longest, type Interval } from '../../core/interval.js';
 import { upgradeTarget } from '../../history/upgrade.js';
+import { isFilterRemark, toFilterChange } from '../../scenario/file/upgrade.js';
 import { findBrokenPart } from '../explain/broken-part.js';
 import type { Decisions } from '../explain/decisions/decisions.js';
 import type { Excerpt } from '../explain/decisions/excerpt.js';
@@ -56,7 +57,15 @@ export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult
     failovers: stored.failovers ?? listMainFailover(stored),
     ...(decisions && { decisions: upgradeDecisions(decisions) }),
   });
-  return upgradeDrillResult(result);
+  return upgradeDrillResult(moveFilterRemark(result));
+}
+
+function moveFilterRemark(result: RunResult): RunResult {
+  const { notTested = [], changes = [], ...rest } = result;
+  const remark = notTested.find(isFilterRemark);
+  if (!remark) return result;
+  const others = notTested.filter((one) => one !== remark);
+  return { ...rest, changes: [...changes, toFilterChange(remark)], ...(others.length > 0 && { notTested: others }) };
 }
 
 /** Until 0.17.0, only a service could have a doubt, and had it among its own fields. */
