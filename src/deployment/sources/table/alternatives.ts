@@ -29,9 +29,12 @@ export const GUESSES: readonly Unknown[] = [
   {
     option: NODES_OPTION,
     guess: { subjects: ['nodes'], subject: 'the number of Patroni nodes' },
-    // Nobody asks how a cluster of one node fails over.
-    listValues: ({ source }) =>
-      [2, 3, 4].map((nodes) => ({ value: `${nodes}`, source: applyFacts(source, { nodes }) })),
+    listValues: ({ source }) => {
+      // Beside a project of one node, other hosts may run more than copies of that node.
+      if (source.differences.some(({ option }) => option === NODES_OPTION)) return [];
+      // Nobody asks how a cluster of one node fails over.
+      return [2, 3, 4].map((nodes) => ({ value: `${nodes}`, source: applyFacts(source, { nodes }) }));
+    },
     describe: (values) => `with ${formatAnyOf(values.map((value) => (value === '4' ? 'more' : value)))} nodes`,
   },
   {

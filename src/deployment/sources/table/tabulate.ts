@@ -103,7 +103,9 @@ function isGuessed({ program, host }: Host['programs'][number], ids: readonly st
   if (program === 'patroni') return hasGuess(from, 'nodes') && host !== 'patroni1';
   if (program === 'dcs') {
     const isBeside = ids.some((id) => id.startsWith('patroni'));
-    if (hasGuess(from, 'dcs-members') && !(imported ? isNamedMember(host, imported) : isBeside)) return true;
+    // Of a single member, the guess is that there is no other.
+    const isKnown = deployment.dcsSize !== 1 && (imported ? isNamedMember(host, imported) : isBeside);
+    if (hasGuess(from, 'dcs-members') && !isKnown) return true;
     const isPlaced = isBeside || (imported && findSourceHost(imported.source, imported.legend?.names[host] ?? ''));
     return !isPlaced && hasGuess(from, 'dcs-hosts');
   }
