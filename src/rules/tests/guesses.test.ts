@@ -80,7 +80,7 @@ async function prepare(files: Tree, { scenario = 'leader-kill', rtoMs = 45_000, 
     warnings,
     verdict: findForegone(loaded)?.verdict ?? 'open',
     questions: doubts.filter(({ affects }) => affects.length > 0).flatMap(({ questions = [] }) => questions),
-    rows: listTableRows(cluster).map((row) => row.join(': ')),
+    rows: listTableRows(cluster).flatMap((row) => (row[0] === 'release' ? [] : row.join(': '))),
     block: formatBlock(cluster),
   };
 }
