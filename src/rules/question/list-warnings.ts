@@ -1,3 +1,4 @@
+import { CLUSTER_OPTION } from '../../cluster/source/facts.js';
 import { findProxyDowntimeMs } from '../../cluster/topology/twin/unit.js';
 import { listTexts } from '../../deployment/fix.js';
 import type { Input } from '../../deployment/input/input.js';
@@ -36,7 +37,7 @@ export function listFileWarnings(question: Question): FileWarning[] {
         lines,
         text: textOfRun,
         remedy: describeRemedy(warning, input),
-        fix: describeFix(warning, question),
+        fix: restsOn?.option === CLUSTER_OPTION ? undefined : describeFix(warning, question),
         rulesOut,
         ...(isLikelyMiss && { isLikelyMiss }),
         ...(isForecast && !rulesOut && { isForecast, question: askAboutForecast(warning, question) }),

@@ -101,7 +101,7 @@ describe('one address of etcd', () => {
     expect(questions.map(({ ifSo }) => ifSo?.line)).toEqual([block]);
     expect(block).toMatch(/etcd] # a guess/);
     expect(questions[0]?.text).toContain('missed with 1 etcd member on db1');
-    expect(warnings.find(({ rule }) => rule === 'small-dcs')?.fix?.edits).toBeUndefined();
+    expect(warnings.find(({ rule }) => rule === 'small-dcs')?.fix).toBeUndefined();
   });
 
   it.for([
