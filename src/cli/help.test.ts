@@ -86,10 +86,8 @@ it('a scenario may follow the settings of --set', () => {
   expect(seen).toEqual([['leader-kill'], ['ttl=25', 'loop_wait=5', 'retry_timeout=5']]);
 });
 
-it.each(['audit', 'drill'])('%s --help-all lists each drill with its scenario', (name) => {
-  const help = printWholeHelp(name).all;
-  expect(help).toMatch(/^ {2}leader-kill +leader-kill$/m);
-  expect(help).toMatch(/^ {2}short-cut +\(none\)$/m);
+it.each(['audit', 'drill'])('%s --help-all says where the failures are listed', (name) => {
+  expect(printWholeHelp(name).all).toMatch(/list\s+--tag\s+acceptance/);
 });
 
 it.each(EXAMPLES)('the parser takes the example %s', async (example) => {

@@ -110,7 +110,7 @@ describe("a change of the user's files", () => {
   });
 
   it.for<[Edit, string, string]>([
-    [['retry_timeout: 10', 'retry_timeout: 4'], 'short-retry-timeout', 'leader-short-cuts'],
+    [['retry_timeout: 10', 'retry_timeout: 4'], 'short-retry-timeout', 'short-cut'],
     [['synchronous_mode: true', 'synchronous_mode: false'], 'asynchronous', 'leader-diverged'],
     [[' on-marked-down shutdown-sessions', ''], 'no-shutdown-sessions', 'leader-kill'],
   ])('has its price: %j', async ([edit, rule, scenario]) => {
