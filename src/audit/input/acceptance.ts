@@ -2,11 +2,11 @@ import type { Severity } from '../../deployment/fix.js';
 import { bySeverity } from '../../rules/rule.js';
 import type { Plan } from '../plan/plan.js';
 import type { AuditResult } from '../result.js';
-import type { Acceptances } from '../../rules/weigh/acceptances.js';
+import { markAccepted, type Acceptances } from '../../rules/weigh/acceptances.js';
 
-/** Marks the warnings, and keeps all of them: what they rule out stays missed. */
+/** Marks the warnings, and keeps all of them: what they rule out stays missed, but for a single proxy. */
 export function withAcceptances(plan: Plan, accepted: Acceptances = {}): Plan {
-  return { ...plan, warnings: plan.warnings.map((warning) => ({ ...warning, accepted: accepted[warning.about] })) };
+  return { ...plan, warnings: markAccepted(plan.warnings, accepted) };
 }
 
 /** The names of the warnings of that severity or worse that are certain and not accepted, also the causes of findings. */

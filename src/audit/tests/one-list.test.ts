@@ -10,6 +10,7 @@ import { prepareJob } from '../../run/jobs/prepare.js';
 import { listFailures } from '../../scenario/file/failures.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { objectivesOf } from '../findings/objectives.js';
+import { withAcceptances } from '../input/acceptance.js';
 import { drillTrials, planAudit } from '../plan/plan.js';
 import { runOf } from '../testing/runs.js';
 import { prepareDrill } from '../twin/drill-job.js';
@@ -84,6 +85,12 @@ describe('the only proxy', () => {
 
   it('is no question once a unit restarts it in time', async () => {
     const [rto] = objectivesOf(await planWith({ 'haproxy.service': `${UNIT}Restart=always\n` }), [], true);
+    expect([rto?.doubtedBy, rto?.ruledOutBy]).toEqual([undefined, undefined]);
+  });
+
+  it('rules nothing out once it is accepted, also where nothing restarts it', async () => {
+    const audit = await planWith({ 'haproxy.service': UNIT, 'audit-answers.yaml': 'single-proxy: one more in Lyon\n' });
+    const [rto] = objectivesOf(withAcceptances(audit, audit.input.accepted), [], true);
     expect([rto?.doubtedBy, rto?.ruledOutBy]).toEqual([undefined, undefined]);
   });
 

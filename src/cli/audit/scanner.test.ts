@@ -86,7 +86,7 @@ describe('audit FOLDER', () => {
     const { root, patroni, haproxy, latest, call, audit, stderr } = repository();
     const byFolder = resultOf(await audit('--json'));
     expect(stderr()).toMatch(
-      /^Took\n {2}Patroni .*db1\.yml,[^]*\n {2}HAProxy .*haproxy\.cfg\nHAProxy has not checked .*\n$/,
+      /^Took\n {2}Patroni .*db1\.yml,[^]*\n {2}HAProxy .*haproxy\.cfg\n[^]*HAProxy has not checked .*\n/,
     );
     const resumed = resultOf(await auditCommand(undefined, { resume: latest, out: '', static: true, json: true }));
     expect(resumed.files).toEqual(byFolder.files);

@@ -1,6 +1,7 @@
 import type { Input } from '../../deployment/input/input.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { Warning } from '../rule.js';
+import { markAccepted } from '../weigh/acceptances.js';
 import { standardOf, warningsOf } from '../weigh/configuration.js';
 import type { Failure } from '../weigh/failure.js';
 import { markAgreed, weighUnknowns } from '../weigh/few-values.js';
@@ -37,7 +38,7 @@ export async function formQuestion(scenario: Scenario, input: Input): Promise<Qu
     input,
     standard: { ...standard, untested: markAgreed(standard.untested ?? [], alternatives), alternatives },
     failure: classifyFailure(scenario, standard),
-    warnings: warnings.map((warning) => ({ ...warning, accepted: input.accepted?.[warning.about] })),
+    warnings: markAccepted(warnings, input.accepted),
     asked: listAsked(scenario),
   };
 }

@@ -3,10 +3,22 @@ import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import { refusal } from '../../core/yaml/source.js';
 import { isFact, readAnswersFile } from '../../deployment/input/answers.js';
+import { SINGLE_PROXY } from '../kinds/single-proxy.js';
 import { PROBLEMS } from '../registry.js';
+import type { Warning } from '../rule.js';
 
 /** The reason for which the user accepts a warning or an untested part, by its name. */
 export type Acceptances = Readonly<Record<string, string>>;
+
+/** Gives each warning the user's reason. The crash of an accepted single proxy is not run, and so rules nothing out. */
+export function markAccepted(warnings: readonly Warning[], acceptances: Acceptances = {}): Warning[] {
+  return warnings.map((warning) => {
+    const accepted = acceptances[warning.about];
+    if (accepted === undefined || warning.about !== SINGLE_PROXY) return { ...warning, accepted };
+    const { rulesOut: _rulesOut, rulesOutIn: _rulesOutIn, ...advice } = warning;
+    return { ...advice, accepted };
+  });
+}
 
 export interface AcceptOptions {
   /** NAME=REASON */

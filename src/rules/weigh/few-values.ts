@@ -5,6 +5,7 @@ import { UsageError } from '../../core/errors.js';
 import { importSource } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
 import type { Objectives, Warning } from '../rule.js';
+import { markAccepted } from './acceptances.js';
 import { describeAssumption } from './assumptions.js';
 import { promisesOf } from '../../verdict/hazards/promises.js';
 import { OBJECTIVES, wouldFail, type ListFailures } from './failure.js';
@@ -154,7 +155,7 @@ async function judgeEach({ option, listValues }: Unknown, input: Input, objectiv
       outcomes.push({
         value,
         standard,
-        warnings: warnings.map((one) => ({ ...one, accepted: input.accepted?.[one.about] })),
+        warnings: markAccepted(warnings, input.accepted),
         isOpen: listDependent(own, warnings, option).length > 0,
         table: tabulateImport(imported),
         parts: listOpenParts(own).map(({ name }) => name),
