@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { fileOfScenario, findScenario } from '../scenario/file/find.js';
+import { findScenario } from '../scenario/file/find.js';
 import { parseScenario } from '../scenario/file/load.js';
 import { parseStack } from '../scenario/file/stack-file.js';
 import { foreignKindOf } from '../cluster/source/foreign-files.js';

@@ -2,13 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
 import { withNearestPackages } from '../../deployment/versions.js';
 import { shutdownSessionsCaveats } from '../../rules/kinds/frozen-connections.js';
 import { configurationOf } from '../../deployment/input/configuration.js';
 import { warningsOf } from '../../rules/weigh/configuration.js';
 import { readInput } from '../../deployment/input/input.js';
-import { limitsOfReleases } from './known-bugs.js';
 import { combineFixes } from '../patch/combine-fixes.js';
 import { AuditStore } from '../twin/store.js';
 import { writeCase } from '../../rules/testing/cases.js';
@@ -16,7 +14,6 @@ import { writeCase } from '../../rules/testing/cases.js';
 const directory = mkdtempSync(join(tmpdir(), 'known-bugs-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 const files = writeCase(directory, 'sound');
-const { id } = FROZEN_CONNECTIONS;
 
 it.each([
   [undefined, 'trixie', false, 1],

@@ -26,7 +26,8 @@ export async function fitFailure(scenario: Scenario, { routes }: Scenario['stack
   // The load takes the user's route, whatever ours is called.
   delete scenario.stack.routes;
   if (routes) scenario.stack.routes = routes;
-  for (const fit of [fitRound, fitDivergence, fitLagLimit, fitConsumer, fitHolder, fitRealHosts]) fit(scenario, standard);
+  for (const fit of [fitRound, fitDivergence, fitLagLimit, fitConsumer, fitHolder, fitRealHosts])
+    fit(scenario, standard);
   await fitPooler(scenario, standard);
 }
 
@@ -91,7 +92,9 @@ async function fitPooler({ acceptance, steps, stack }: Scenario, { configuration
 
 /** The host of the virtual IP dies with all its programs, and one of those may be the leader. */
 function fitHolder(scenario: Scenario, { configuration: { entrance } }: Standard): void {
-  const step = listFaults(scenario.steps).find((one) => one.target === 'vip-holder' && traitsOf(one).killsOnce === 'container');
+  const step = listFaults(scenario.steps).find(
+    (one) => one.target === 'vip-holder' && traitsOf(one).killsOnce === 'container',
+  );
   if (!step || !(scenario.stack.project ?? entrance?.isBesideNodes)) return;
   Object.assign(step, { wholeHost: true });
   if (entrance?.isBesideNodes) setLimits(scenario, MAY_FAIL_OVER);

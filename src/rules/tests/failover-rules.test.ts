@@ -237,7 +237,7 @@ describe('a logical slot', () => {
     ['unprotected', [IGNORED], { slots: { analytics: null }, ignore_slots: [{ name: 'analytics' }] }],
     ['failover', [SYNCED, FEEDBACK], { slots: { analytics: null }, ignore_slots: [{ name: 'analytics' }] }],
   ])('gets a drill whose subscriber has a slot that is %s', async (subscriberSlot, changes, patroni) => {
-    const { input, plan } = await audit(all(LOGICAL, ...changes));
+    const { plan } = await audit(all(LOGICAL, ...changes));
     const drills = plan.drills.filter(({ name }) => name === 'logical-leader-kill');
     const [job] = await Promise.all(drills.map((drill) => prepareDrill({ ...plan, drill }, {})));
     expect(job?.scenario.stack).toMatchObject({ settings: { subscriberSlot }, patroni });

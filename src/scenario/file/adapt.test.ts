@@ -94,11 +94,11 @@ describe('the premise', () => {
     expect((await load(name, choices)).missingPremise).toBeUndefined();
   });
 
-  it('of the acceptance test is missing with default settings only where a row needs another program', async () => {
+  it('of the acceptance test is missing with default settings only for rows that need more', async () => {
     const all = (await loadScenarios()).filter(({ scenario }) => scenario.tags.includes('acceptance'));
     const fitted = await Promise.all(all.map(({ file }) => loadToRun(file, configure({ profile: 'production' }))));
     const missing = fitted.filter(({ missingPremise }) => missingPremise).map(({ name }) => name);
-    expect(missing).toEqual(['logical-leader-kill', 'pgbouncer-kill']);
+    expect(missing).toEqual(['logical-leader-kill', 'replica-falls-behind']);
   });
 });
 
