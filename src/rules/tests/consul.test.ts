@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { readCompose } from '../../cluster/topology/compose-services.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import type { Edit } from '../../cluster/source/edit.js';
@@ -7,7 +7,9 @@ import { importWithDefaults } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
 import { configurationOf } from '../../deployment/input/configuration.js';
 import { warningsOf } from '../weigh/configuration.js';
+import { forecastOf } from '../../audit/game-day/forecast.js';
 import { planAudit } from '../../audit/plan/plan.js';
+import { prepareDrill } from '../../audit/twin/drill-job.js';
 import { program, sampleHosts } from '../testing/hosts.js';
 import { expectFixed } from '../testing/make-fix.js';
 import { all, drop, replace, type Change } from '../testing/sample.js';
@@ -129,11 +131,16 @@ describe('autopilot', () => {
 });
 
 it('the loss of the server that the leader asks is predicted to move the primary role', async () => {
-  const forecast = async (setup: Setup) =>
-    (await planAudit(await read({ ...setup, change: drop('synchronous_mode|failsafe_mode') }), {}, 'etcd-leader-loss'))
-      .drills[0]?.forecast;
+  const forecast = async (setup: Setup) => {
+    const input = await read({ ...setup, change: drop('synchronous_mode|failsafe_mode') });
+    const plan = await planAudit(input, {}, 'etcd-leader-loss');
+    const [drill] = plan.drills;
+    assert(drill);
+    const { scenario } = await prepareDrill({ ...plan, drill }, {});
+    return forecastOf(drill, scenario, input.stack, plan.standard);
+  };
   expect(await forecast({})).toMatchObject({ canLoseWrites: true });
-  expect(await forecast({ servers: [21, 22, 23] })).toBeUndefined();
+  expect(await forecast({ servers: [21, 22, 23] })).toMatchObject({ canLoseWrites: false });
 });
 
 it('a server on another host as the agent is a difference of the twin', async () => {
