@@ -20,7 +20,10 @@ steps:
   - fault: kill
     target: patroni2
     hold: 40s
-  - { sql: SELECT application_name FROM pg_stat_replication, target: leader, expect: { output: patroni3 } }
+  # The dead node's sender stays until wal_sender_timeout.
+  - sql: SELECT application_name FROM pg_stat_replication WHERE application_name <> 'patroni2'
+    target: leader
+    expect: { output: patroni3 }
   - heal: all
 expect:
   leader: stays
