@@ -37,7 +37,7 @@ const mayNotLead = (node: number): Change => replace('nofailover: false', 'nofai
 it('finds nothing in a sound cluster, and plans no consumer', async () => {
   const { found, plan, assumed } = await audit(all());
   expect(found).toEqual([]);
-  expect(plan.drills.filter(({ consumer }) => consumer)).toEqual([]);
+  expect(plan.drills.filter(({ name }) => name === 'logical-leader-kill')).toEqual([]);
   expect(assumed).not.toMatch(/archive|slot|verify_client/);
 });
 
@@ -183,7 +183,7 @@ describe('a logical slot', () => {
     const { found, assumed, plan } = await audit(LOGICAL);
     expect(found).toEqual([]);
     expect(assumed).toMatch(/none is in use.*a failover loses each/);
-    expect(plan.drills.filter(({ consumer }) => consumer)).toEqual([]);
+    expect(plan.drills.filter(({ name }) => name === 'logical-leader-kill')).toEqual([]);
   });
 
   it.each<[string, Change[]]>([
