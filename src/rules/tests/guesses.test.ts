@@ -80,7 +80,7 @@ async function prepare(files: Tree, { scenario = 'leader-kill', rtoMs = 45_000, 
     warnings,
     verdict: findForegone(loaded)?.verdict ?? 'open',
     questions: doubts.filter(({ affects }) => affects.length > 0).flatMap(({ questions = [] }) => questions),
-    rows: listTableRows(cluster).map((row) => row.join(': ')),
+    rows: listTableRows(cluster).flatMap((row) => (row[0] === 'release' ? [] : row.join(': '))),
     block: formatBlock(cluster),
   };
 }
@@ -99,8 +99,9 @@ describe('one address of etcd', () => {
     const { verdict, questions, warnings, block } = await prepare(files);
     expect(verdict).toBe('inconclusive');
     expect(questions.map(({ ifSo }) => ifSo?.line)).toEqual([block]);
+    expect(block).toMatch(/etcd] # a guess/);
     expect(questions[0]?.text).toContain('missed with 1 etcd member on db1');
-    expect(warnings.find(({ rule }) => rule === 'small-dcs')?.fix?.edits).toBeUndefined();
+    expect(warnings.find(({ rule }) => rule === 'small-dcs')?.fix).toBeUndefined();
   });
 
   it.for([
