@@ -35,7 +35,7 @@ it.each([
   [undefined, undefined],
   ['2.6.12', undefined],
   ['3.0.11', false],
-  ['3.0.20', false],
+  ['3.0.20', undefined],
   ['3.2.4', undefined],
 ])('gives the twin of HAProxy %s haproxyWorkaround: %s, and no filter in its file', async (haproxy, workaround) => {
   const stack = join(directory, 'stack.yaml');

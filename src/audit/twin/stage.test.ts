@@ -14,7 +14,7 @@ it.each([
     key: `drill${index}`,
     scenario: { stack: {}, expect: {} },
     take: () => ({ isOpen: true, text: '' }),
-    result: { startedAt, verdict: 'error', harness: {}, drill: { errorCode } },
+    result: { startedAt, verdict: 'error', harness: {}, aborted: { code: errorCode } },
   }));
   const runAll = async (
     jobs: typeof tasks,
@@ -26,7 +26,6 @@ it.each([
     executor: { runAll, runFewer },
     store: { path: '/audit', runOf: String, keptRuns: () => [] },
     listener: { onStage: String, onRun: String },
-    mode: 'parallel',
     afterRun: String,
     isFutile: () => false,
   };
