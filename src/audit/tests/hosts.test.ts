@@ -126,7 +126,7 @@ describe('a unit', () => {
   it('is assumed where another supervisor runs Patroni', async () => {
     const { notes, plan } = await audit({ programs: (usual) => usual.map(({ unit: _unit, ...one }) => one) });
     expect(notes).toMatch(/supervisor: assumed: .*db1: Patroni is not the main process/);
-    expect(plan.drills.map(({ name }) => name)).not.toContain('patroni-kill');
+    expect(plan.drills.map(({ name }) => name)).toContain('patroni-kill');
   });
 
   it('has times that add up', async () => {
