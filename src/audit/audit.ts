@@ -207,7 +207,10 @@ export class Audit {
         const isCutShort = result.aborted !== undefined && !result.noCluster && state !== 'skipped';
         const isInDoubt =
           state !== 'harm' && !result.questions?.length && measures.some(({ doubt }) => doubt !== undefined);
-        return { isOpen: isCutShort || isInDoubt || state === 'error', text: describeRun(result) };
+        return {
+          isOpen: isCutShort || isInDoubt || state === 'error' || result.isRetracted === true,
+          text: describeRun(result),
+        };
       };
       return unlessRefused(prepare(trial), { key: trial.key, take }, (refusal) => {
         if (!endings.has(trial.key)) endings.set(trial.key, { refusal });

@@ -1,3 +1,4 @@
+import { packageVersion } from '../../core/paths.js';
 import { writeFile } from 'node:fs/promises';
 import { InterruptedError } from '../../core/errors.js';
 import type { Job, JobOutcome } from '../../run/jobs/job.js';
@@ -223,7 +224,7 @@ function simplify(scenario: Scenario): Scenario {
 }
 
 export function runOf(scenario: Scenario, shown: Shown = {}, events = historyOf(scenario, shown)): RunResult {
-  const result = judge(simplify(scenario), events);
+  const result = { ...judge(simplify(scenario), events), harnessVersion: packageVersion() };
   const [record] = result.outages;
   if (record && shown.worstMs !== undefined)
     Object.assign(record, {

@@ -8,6 +8,7 @@ import { wallNow } from '../../core/clock.js';
 import { UsageError, ChaosError } from '../../core/errors.js';
 import { writeWhole } from '../../core/output.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
+import { applyRetraction } from '../../verdict/report/retracted.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { FORMER_NAMES, upgradeName } from '../../scenario/file/former-names.js';
@@ -113,7 +114,7 @@ export class AuditStore {
       for (let number = 1; number <= this.countRuns(name); number += 1) {
         const run = this.runOf(name, number);
         const result = await readRun(join(this.path, run), () => storedLimits(this.path));
-        if (result) kept.push({ run, result });
+        if (result) kept.push({ run, result: applyRetraction(result) });
       }
     return kept;
   }

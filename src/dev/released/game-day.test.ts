@@ -56,8 +56,9 @@ it('the runs of a game day of a6696469 give the same results again, and their ow
   const closing = defineRun({ name: 'lead-returns', title: '', expect: { leader: 'any', writeOutage: 'any' } }, []);
   const warnings = await warningsOf(input, request);
   const plan = { input, usersStack: input.stack, standard, warnings, ...chosen, drills: [...chosen.drills, closing] };
+  const repeated: string[] = [];
   const audit = new Audit(plan, request, AuditStore.open(path, 'drill'), (_how, _context, use) =>
-    use({ runAll: () => Promise.reject(new Error('no drill is missing')) }),
+    use({ runAll: (jobs) => Promise.resolve(void repeated.push(...jobs.map(({ scenario }) => scenario.name))) }),
   );
   const quiet = () => undefined;
   const context = { signal: new AbortController().signal, log: quiet };
@@ -68,8 +69,11 @@ it('the runs of a game day of a6696469 give the same results again, and their ow
     ...{ name, state },
     outage: measures.find(({ kind }) => kind === 'outage')?.text,
   });
-  expect(now.drills.map(gist)).toEqual(expect.arrayContaining(reworded.drills.map(gist)));
-  expect(now.drills.at(-1)).toMatchObject({ name: 'lead-returns', state: 'passed' });
+  // Its passes are retracted, so a resumed game day repeats them.
+  const retract = (drill: ReturnType<typeof gist>) =>
+    drill.state === 'passed' ? { ...drill, state: 'inconclusive' } : drill;
+  expect(now.drills.map(gist)).toEqual(expect.arrayContaining(reworded.drills.map(gist).map(retract)));
+  expect(repeated.toSorted()).toEqual(['lead-returns', 'switchover']);
   expect(now).toMatchObject({
     verdict: before.verdict,
     objectives: before.objectives.map(({ name, state }) => ({ name, state })),
