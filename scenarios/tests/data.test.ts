@@ -118,7 +118,7 @@ it('injects no fault when a script of the background load fails', async () => {
   const child = startCli(['run', scenario, '--background-script', file('bad.sql', 'TABLE nothing;'), '--out', REPORTS]);
   const { exitCode, stderr } = await child;
   expect(stderr).toMatch(/the background load failed: .*bad\.sql .*relation "nothing" does not exist/);
-  expect(stderr).not.toMatch(/phase +faults/);
+  expect(stderr).not.toContain(' effective');
   expect(exitCode).toBe(64);
   expect(await leftBy(child.pid)).toEqual([]);
 });

@@ -100,7 +100,7 @@ describe('after kill -9 of the harness, the lab heals with no further command', 
     const state = join(lab.sshConfig, '..', 'dead-harness', title);
     const run = startDrill(
       lab,
-      ['run', withReducedLoad(name), ...(powered ? powerOptions(lab) : [])],
+      ['run', withReducedLoad(name), '--verbose', ...(powered ? powerOptions(lab) : [])],
       lab.cluster,
       state,
     );

@@ -50,7 +50,7 @@ async function startWatch(lab: Lab): Promise<() => Promise<unknown>> {
 }
 
 async function runScenario(lab: Lab): Promise<void> {
-  const run = startDrill(lab, ['run', withReducedLoad('leader-stop')], CONSENT);
+  const run = startDrill(lab, ['run', withReducedLoad('leader-stop'), '--verbose'], CONSENT);
   await said(run, /steady/);
   const ask = ({ name }: { name: string }) => STATEMENTS.map((statement) => runSql(lab, name, statement));
   await Promise.allSettled(lab.hosts.flatMap(ask));

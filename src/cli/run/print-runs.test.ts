@@ -42,10 +42,10 @@ it('keeps what a pass of a checklist has changed or left untested', () => {
   expect(['A slot is gone.', RISK.audit].map((text) => countLines(lines, text))).toEqual([1, 1]);
 });
 
-it('prints a shared note once, below the names of its runs', () => {
+it("prints a shared note once, below the names of its runs, and leaves a pass's own to its report", () => {
   const [first, second] = [['Shared.', 'Own.'], ['Shared.']].map((notes) => ({ ...passed, notes, notTested: [RISK] }));
   const lines = print([first, second, passed]);
-  expect(['Shared.', 'Own.', RISK.audit, 'Turn it on.'].map((text) => countLines(lines, text))).toEqual([1, 1, 1, 0]);
+  expect(['Shared.', 'Own.', RISK.audit, 'Turn it on.'].map((text) => countLines(lines, text))).toEqual([1, 0, 1, 0]);
   expect(lines[lines.findIndex((line) => line.includes('Shared.')) - 1]).toBe('run-1 and run-2:');
   expect(countLines(print([first, second], { verbose: true }), 'Turn it on.')).toBe(2);
 });

@@ -5,7 +5,6 @@ import type { HistoryEvent } from '../../history/events.js';
 import type { JobOutcome } from '../../run/jobs/job.js';
 import { toLines, type Screen } from '../../verdict/report/document/terminal.js';
 import { isCore } from '../../verdict/report/run-index/core-tag.js';
-import { isAcceptanceTest } from '../../verdict/report/run-index/subject.js';
 import { listServiceChecklists } from '../../verdict/report/service-checklist.js';
 import {
   formatOverall,
@@ -19,7 +18,7 @@ import { formatPromiseTable } from './promise-table.js';
 
 /** A run that has ended. */
 export interface Done extends JobOutcome {
-  /** What its result is drawn from. Absent for a run of a worker. */
+  /** What its result is drawn from. Absent for a pass on another machine. */
   shown?: { events: readonly HistoryEvent[]; options: SummaryOptions } | undefined;
   /** How to reach or start its cluster. */
   access: string;
@@ -32,10 +31,10 @@ interface PrintOptions extends Screen {
   unrun: number;
 }
 
-/** The results of a command's runs. In a checklist, a pass has only its line. The overall verdict comes last. */
+/** The results of a command's runs. Among several, a pass has only its line. The overall verdict comes last. */
 export function formatRuns(done: readonly Done[], { out, verbose, unrun, ...screen }: PrintOptions): string {
   const results = done.map(({ result }) => result);
-  const isChecklist = !verbose && isAcceptanceTest(results);
+  const isChecklist = !verbose && done.length > 1;
   const runs = done.map((one) => ({
     ...one,
     isPrinted: one.shown !== undefined && !(isChecklist && one.result.verdict === 'pass' && one.access === ''),

@@ -23,13 +23,21 @@ export async function openRunView(
   suite: LiveSuite | null = null,
   verbose = false,
 ): Promise<RunView> {
-  const screen = openScreen(await livePlan(scenario, out, suite), true, verbose);
-  screen.line(`${suite ? `run ${suite.number} of ${suite.of}, ` : ''}${scenario.name}: ${scenario.title}`);
+  // Among several, a run has only the line at its end. A user's own cluster is broken in plain sight.
+  const printsEvents = !suite || verbose || scenario.stack.project !== undefined;
+  const screen = openScreen(await livePlan(scenario, out, suite), printsEvents, verbose);
+  if (printsEvents)
+    screen.line(`${suite ? `run ${suite.number} of ${suite.of}, ` : ''}${scenario.name}: ${scenario.title}`);
   return screen;
 }
 
 /** Shows the runs of this process while they last, and a line for each job that ends. */
-export function progressOf(jobs: readonly Job[], options: SpreadOptions, verbose = false): JobListener<Job> {
+export function progressOf(
+  jobs: readonly Job[],
+  options: SpreadOptions,
+  verbose = false,
+  nameJob = ({ scenario }: Job): string => scenario.name,
+): JobListener<Job> {
   const ended = new Map<Job, Verdict>();
   const progress = new Progress(jobs.length, options);
   return {
@@ -42,8 +50,8 @@ export function progressOf(jobs: readonly Job[], options: SpreadOptions, verbose
       // Its summary follows at once.
       if (events && jobs.length === 1) return;
       const verdict = `${result.verdict}${repeatedAfter === undefined ? '' : ' (repeated)'}`;
-      const outcome = `${verdict}, ${summarizeWrites(result)}, in ${shownPath(directory)}`;
-      log(progress.add({ name: result.scenario, outcome, cause: renameNodes(result).cause }, result));
+      const outcome = `${verdict}, ${summarizeWrites(result)}${verbose ? `, in ${shownPath(directory)}` : ''}`;
+      log(progress.add({ name: nameJob(job), outcome, cause: verbose ? renameNodes(result).cause : null }, result));
     },
   };
 }

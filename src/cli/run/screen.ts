@@ -26,7 +26,7 @@ export function printMessage(text: string): void {
 
 /**
  * Prints lines, and on a terminal the view of the cluster below them. With `printEvents` false, events update the view
- * but only the loading of data prints lines: for many runs in a row. `verbose` adds the lines of the cluster's start-up.
+ * but only the loading of data prints lines: for many runs in a row. Without `verbose`, only faults and milestones get a line.
  */
 export function openScreen(plan: LivePlan, printEvents = true, verbose = false): RunView {
   const reporter = printEvents

@@ -12,17 +12,16 @@ function print(verbose: boolean): string {
 }
 
 describe('the progress of a real run', () => {
-  it('has the noise of the start-up only with --verbose', () => {
-    const [before, after] = print(false).split('phase   faults');
-    expect(before).not.toMatch(/DOWN|bootstrap|basebackup/);
-    expect(after).toContain('patroni1 DOWN');
+  it('has only the fault and the milestones without --verbose', () => {
+    const kinds = print(false).match(/(?<=^\+[\d.]+s +)\w+/gm);
+    expect(kinds?.join(' ')).toBe('fault proxy leader wait heal leader log heal proxy log log');
     expect(print(true)).toContain('patroni1 DOWN (Layer4 timeout) (4.1 s earlier)');
   });
 
   it.each([false, true])('fits 80 columns, and its times never go back (verbose: %s)', (verbose) => {
     const text = print(verbose);
     const times = (text.match(/^\+[\d.]+/gm) ?? []).map(Number);
-    expect(times.length).toBeGreaterThan(20);
+    expect(times.length).toBeGreaterThan(verbose ? 20 : 5);
     expect(times).toEqual(times.toSorted((a, b) => a - b));
     expect(text).not.toMatch(/.{81}/);
   });

@@ -199,7 +199,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
 function headResult(result: RunResult): Pick<RunResult, 'headline' | 'details'> {
   const { text } = writeHeadline(result);
   // A test's own message has the user's names already.
-  const headline = describeTest(result) ?? showNodesIn(text, result.nodeNames);
+  const headline = (result.verdict !== 'pass' && describeTest(result)) || showNodesIn(text, result.nodeNames);
   const aside = result.headline || (describeTest(result) !== null && tellWrites(result)?.sentence);
   if (!aside || text.includes(aside)) return { headline };
   return { headline, details: [aside, result.details].filter(Boolean).join(' ') };

@@ -88,7 +88,7 @@ describe('live', () => {
   });
 
   test('the reporter says nothing twice', () => {
-    const report = plainReporter();
+    const report = plainReporter({ verbose: true });
     const steady = { id: 1, kind: 'phase', phase: 'steady', t: 0, unc: 0, src: 'runner' } as const;
     expect([report(steady), report(steady)]).toEqual([plainLine(steady), null]);
     const down = events.find((event) => event.kind === 'proxy-server' && !event.up);

@@ -173,6 +173,6 @@ function upgradeDecisions({ excerpt, ...decisions }: NonNullable<StoredResult['d
 /** Before 0.15.0, the headline of a user's test told of the outage, which now opens the details. */
 function moveOutageOfTest(result: RunResult): RunResult {
   const headline = describeTest(result);
-  if (headline === null || headline === result.headline) return result;
+  if (headline === null || result.headline.startsWith(headline)) return result;
   return { ...result, headline, details: [result.headline, result.details].filter(Boolean).join(' ') };
 }

@@ -1,3 +1,4 @@
+import { describeRun } from '../../../verdict/report/several-runs.js';
 import { readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import type { TestContext } from 'vitest';
@@ -117,7 +118,7 @@ export class TestRun {
     return this.context?.task.result?.state === 'run' ? this.context : undefined;
   }
 
-  private async judge({ result, file }: TestContext['task']): Promise<void> {
+  private async judge({ result, file, name }: TestContext['task']): Promise<void> {
     const errors = (result?.errors ?? []).slice(this.earlierErrors).map((error) => readError(error, file.filepath));
     const open = await this.opening.catch(() => undefined);
     if (!open) return;
@@ -140,6 +141,8 @@ export class TestRun {
       throw createPlainError(`${PASSED} its \`expect\` does not fit its steps.`, ended.reason);
     if (outcome.result.verdict !== 'pass' || outcome.failure)
       throw createPlainError(`${PASSED} ${await explainBriefly(outcome)}`);
+    // The test has ended, so vitest takes no annotation any more.
+    process.stderr.write(`${name}: ${describeRun(outcome.result)}\n`);
   }
 
   /** A fixture with a name has `<name>/latest`, which leads to the run of its last test. */

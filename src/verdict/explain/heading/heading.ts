@@ -41,6 +41,8 @@ export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(resu
   const writes = isMeasured ? tellWrites(result) : undefined;
   const hadNoSteps = result.verdict === 'inconclusive' && result.harness.phasesMs['faults'] === undefined;
   const isUnjudged = result.verdict === 'error' || result.verdict === 'skipped' || hadNoSteps;
+  if (test !== null && result.verdict === 'pass' && writes)
+    return { text: `${test} ${writes.sentence}`, tells: 'writes' };
   if (test !== null || !writes || (isUnjudged && result.headline !== '')) return { text: test ?? result.headline };
   const failed = result.checks.filter(({ verdict }) => verdict === 'fail');
   const has = (name: CheckName): boolean => failed.some((check) => check.name === name);

@@ -44,7 +44,7 @@ export function plainReporter({ verbose = false, width = Infinity, nodeNames }: 
     if (event.kind === 'phase' && event.phase !== 'bring-up') startedMs ??= event.t;
     const said = lineOf(event);
     if (said === null) return null;
-    const isHidden = !verbose && isStartUpNoise(event, startedMs);
+    const isHidden = !verbose && !isMilestone(event, startedMs);
     // A proxy repeats the state of its servers, so that is remembered. A log line after a hidden one is still news.
     if ((isHidden && event.kind === 'log') || !isNews(event) || isHidden) return null;
     shownMs = Math.max(shownMs, event.t);
@@ -56,14 +56,23 @@ export function plainReporter({ verbose = false, width = Infinity, nodeNames }: 
   };
 }
 
-/**
- * Whether every healthy cluster has such an event while it starts: the proxy finds its servers down, and the replicas
- * take their base backups. `startedMs` is the end of the bring-up, or null during it.
- */
-function isStartUpNoise(event: HistoryEvent, startedMs: number | null): boolean {
-  if (startedMs !== null && event.t >= startedMs) return false;
-  if (event.kind === 'log') return event.tag === 'basebackup-start' || event.tag === 'basebackup-done';
-  return event.kind === 'proxy-server';
+const MILESTONE_TAGS: ReadonlySet<LogTag> = new Set([
+  'promoted',
+  'demoting',
+  'rewind-done',
+  'rewind-failed',
+  'basebackup-done',
+  'watchdog-reset',
+]);
+
+/** Whether an event is shown without `--verbose`. `startedMs` is the end of the bring-up, or null during it. */
+function isMilestone(event: HistoryEvent, startedMs: number | null): boolean {
+  const hasStarted = startedMs !== null && event.t >= startedMs;
+  if (event.kind === 'log') return hasStarted && MILESTONE_TAGS.has(event.tag);
+  if (event.kind === 'proxy-server') return hasStarted && event.backend === 'postgres_rw';
+  if (event.kind === 'leader-key') return hasStarted;
+  if (event.kind === 'waited') return !event.reached;
+  return ['fault', 'site', 'step', 'data-progress', 'background', 'leftovers', 'aborted'].includes(event.kind);
 }
 
 function lineOf(event: HistoryEvent): [string, string] | null {
