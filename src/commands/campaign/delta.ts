@@ -31,9 +31,14 @@ export function findMatrixDelta(pairs: readonly { before: Cell; after: Cell }[])
 /** The delta of a cell against its counterpart in a baseline. */
 export function findBaselineDelta([baseline, before]: [Campaign, Cell], [campaign, after]: [Campaign, Cell]): Delta {
   const areRecorded = before.configuration !== undefined && after.configuration !== undefined;
-  const changed = listConfigurationChanges(describeSide(baseline, before), describeSide(campaign, after), areRecorded);
+  const delta = findDelta(describeSide(baseline, before), describeSide(campaign, after), areRecorded);
   // Without a change, another finding can only come from another release of the rules.
-  if (changed.length === 0) return { changed, newRisks: [], removedRisks: [] };
+  return delta.changed.length === 0 ? { changed: [], newRisks: [], removedRisks: [] } : delta;
+}
+
+/** `isSameRelease` is that of `listConfigurationChanges`. */
+export function findDelta(before: ComparedConfiguration, after: ComparedConfiguration, isSameRelease = true): Delta {
+  const changed = listConfigurationChanges(before, after, isSameRelease);
   return { changed, newRisks: listOwnFindings(after, before), removedRisks: listOwnFindings(before, after) };
 }
 
@@ -49,8 +54,10 @@ export function describeData({ dataOptions }: Pick<Campaign, 'dataOptions'>): st
   return dataOptions?.replace(/'\/[^']*\/|\/\S*\/|'/g, '').trim() ?? null;
 }
 
+type Recorded = Pick<ComparedConfiguration, 'configuration'>;
+
 /** Empty if one of the cells is of a release that stored no findings. */
-function listOwnFindings({ configuration: own }: Cell, { configuration: other }: Cell): Finding[] {
+function listOwnFindings({ configuration: own }: Recorded, { configuration: other }: Recorded): Finding[] {
   if (!own || !other) return [];
   const known = new Set(other.findings.map(formatKey));
   return own.findings.filter((finding) => !known.has(formatKey(finding)));

@@ -97,7 +97,11 @@ export function describeRun(
   const [judged, events] = [renameNodes(stored), renameNodesInEvents(recorded, stored.nodeNames)];
   const { reproduce } = context;
   const isMeasured = wasMeasured(judged, events);
-  const { headline, groups } = drawResult(isFoundBug(judged) ? omitFixes(judged) : judged, context, isMeasured);
+  const { headline, measurements, rows } = drawResult(
+    isFoundBug(judged) ? omitFixes(judged) : judged,
+    context,
+    isMeasured,
+  );
   const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
   const result = isMeasured ? omitModel(relevant) : omitUnproven(relevant);
   const run = { result, events, beside, isMeasured, shown: collectEvidence(result, events) };
@@ -116,7 +120,7 @@ export function describeRun(
     headline,
     notes: [
       (result.testErrors ?? []).map((error) => ({ code: formatTestError(error) })),
-      groups,
+      [{ measurements }, { rows }],
       isMeasured && onPage(TO_CHECKS),
     ],
     blocks: [

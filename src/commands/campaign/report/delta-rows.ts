@@ -14,8 +14,10 @@ const MOST_CHANGES = 6;
 interface NamedDelta extends Delta {
   /** Its configuration; empty if it is the only one that is compared. */
   name: string;
-  campaign: CampaignResult;
-  isOfBaseline: boolean;
+  /** What to say if nothing has changed. */
+  ifUnchanged?: string | undefined;
+  /** The command that compares the same configurations in another failure. */
+  formatMeasuring: (scenario: string) => string;
 }
 
 /** The campaigns of a series have the same configurations, so each delta stands once. */
@@ -23,24 +25,34 @@ function listDeltas(campaigns: readonly CampaignResult[]): NamedDelta[] {
   const all = campaigns.flatMap((campaign) => {
     const { effects, comparison } = campaign;
     const deltas = [
-      ...effects.map(({ setting, to, delta }) => ({ delta, name: nameValue(setting, to), isOfBaseline: false })),
+      ...effects.map(({ setting, to, delta }) => ({
+        delta,
+        name: nameValue(setting, to),
+        ifUnchanged: 'stack' in campaign.matrix ? 'No setting differs between these files.' : undefined,
+      })),
       ...(comparison?.cells ?? []).map(({ cell, delta }) => ({
         delta,
         name: `${nameCell({ name: cell })} since the baseline`.trim(),
-        isOfBaseline: true,
+        ifUnchanged: 'No setting differs from the baseline.',
       })),
     ];
-    return deltas.flatMap(({ delta, name, isOfBaseline }) =>
-      delta ? { ...delta, name: deltas.length > 1 ? name : '', campaign, isOfBaseline } : [],
+    const formatMeasuring = (scenario: string): string => formatOther(campaign, scenario);
+    return deltas.flatMap(({ delta, name, ifUnchanged }) =>
+      delta ? { ...delta, name: deltas.length > 1 ? name : '', ifUnchanged, formatMeasuring } : [],
     );
   });
   return distinctBy(all, ({ name }) => name);
 }
 
-/** What was changed, and the risks that only one side has. */
 export function listDeltaRows(campaigns: readonly CampaignResult[]): Row[] {
-  const deltas = listDeltas(campaigns);
-  const measured = campaigns.map(({ scenario }) => scenario);
+  return drawDeltas(
+    listDeltas(campaigns),
+    campaigns.map(({ scenario }) => scenario),
+  );
+}
+
+/** What was changed, and the risks that only one side has. `measured` are the scenarios that have run. */
+export function drawDeltas(deltas: readonly NamedDelta[], measured: readonly string[]): Row[] {
   const listRisks = (name: string, kind: 'newRisks' | 'removedRisks'): Row[] =>
     deltas.flatMap((delta) => delta[kind].map((risk): Row => [name, drawRisk(risk, delta, measured)]));
   return [
@@ -51,24 +63,26 @@ export function listDeltaRows(campaigns: readonly CampaignResult[]): Row[] {
 }
 
 /** The user's own words stay as they are, so no `label` formats them. */
-function describeChanges({ changed, name, isOfBaseline, campaign }: NamedDelta, isOnly: boolean): string[] {
-  const isOfFiles = 'stack' in campaign.matrix;
-  if (changed.length === 0 && isOnly && (isOfBaseline || isOfFiles))
-    return [isOfBaseline ? 'No setting differs from the baseline.' : 'No setting differs between these files.'];
+function describeChanges({ changed, name, ifUnchanged }: NamedDelta, isOnly: boolean): string[] {
+  if (changed.length === 0 && isOnly && ifUnchanged !== undefined) return [ifUnchanged];
   const shown = changed.slice(0, changed.length > MOST_CHANGES + 1 ? MOST_CHANGES : undefined);
   const more = changed.length - shown.length;
   const texts = [...shown.map(formatConfigurationChange), ...(more > 0 ? [`The report has ${more} more.`] : [])];
   return texts.map((text) => (name === '' ? text : `${name}: ${text}`));
 }
 
-function drawRisk(risk: Finding, { name, campaign, removedRisks }: NamedDelta, measured: readonly string[]): Block {
+function drawRisk(
+  risk: Finding,
+  { name, formatMeasuring, removedRisks }: NamedDelta,
+  measured: readonly string[],
+): Block {
   const { title, text, at, rule, scenario, audit, isAccepted } = risk;
   const accepted = isAccepted ? ' You have accepted it.' : '';
   const [, summary] = label('', `${name && `${name}: `}${title}: \`${rule}\`${formatPlaces(at)}.${accepted}`);
   const description = [summary, !removedRisks.includes(risk) && inReport(label('', text)[1])];
   if (scenario === undefined) return [description, audit !== undefined && suggest('Check it:', audit)];
-  if (measured.includes(scenario)) return [description, `The rounds of ${scenario} have tested it.`];
-  return [description, suggest('Measure it:', formatMeasuring(campaign, scenario))];
+  if (measured.includes(scenario)) return [description, `The runs of ${scenario} have tested it.`];
+  return [description, suggest('Measure it:', formatMeasuring(scenario))];
 }
 
 function suggest(lead: string, line: string): Block {
@@ -76,7 +90,7 @@ function suggest(lead: string, line: string): Block {
 }
 
 /** The same configurations in another failure. The limits were meant for this one. */
-function formatMeasuring(campaign: CampaignResult, scenario: string): string {
+function formatOther(campaign: CampaignResult, scenario: string): string {
   const userOptions = { ...campaign.userOptions, rtoMs: undefined, rpoMs: undefined };
   return formatCampaign({ ...campaign, userOptions }, scenario);
 }

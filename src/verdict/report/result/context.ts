@@ -17,6 +17,8 @@ export interface ResultContext {
   isWhole?: boolean;
   /** Whether the screen has this remark elsewhere, for several runs together. */
   isShared?: (remark: Remark) => boolean;
+  /** Its own heading is not shown, so the rows have all figures. */
+  lacksHeading?: boolean;
   /** Without it, the result is drawn in full. */
   room?: Room;
 }

@@ -6,7 +6,7 @@ import { judge } from '../../judge/judge.js';
 import { AT, leaderKill, scenario } from '../../judge/testing/cases.js';
 import type { HistoryBuilder } from '../../judge/testing/history.js';
 import { addAmcheck, DAMAGED_TABLE } from '../../judge/testing/red-amcheck.js';
-import { partsOf, type Measurement } from '../document/model.js';
+import type { Measurement } from '../document/model.js';
 import { drawResult } from './result.js';
 import { findCheck } from '../../checks/index.js';
 
@@ -25,8 +25,7 @@ function judgeLoaded(history: HistoryBuilder, rate: number | 'max' = 500, writeO
 }
 
 function listRows(result: RunResult): Measurement[] {
-  const parts = partsOf(drawResult(result, {}).groups, 'terminal');
-  return parts.flatMap((part) => ('measurements' in part ? part.measurements : []));
+  return [...drawResult(result, {}).measurements];
 }
 
 it.each([

@@ -1,7 +1,7 @@
 import type { FixAdvice } from '../../../scenario/file/files-say.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { isAboutApplication, omitNotes } from '../application.js';
-import type { Block, Row } from '../document/model.js';
+import type { Block, Measurement, Row } from '../document/model.js';
 import { joinGroups, toLines, type Screen } from '../document/terminal.js';
 import { isFoundBug, omitUnproven, VERDICT_LABELS } from '../format.js';
 import { describeNodeNames, renameNodes } from '../node-names.js';
@@ -20,8 +20,9 @@ import { fitResult, FULL_ROOM } from './room.js';
 /** The result of a run, as a terminal, a failed test, JUnit and the top of the report show it. */
 export interface DrawnResult {
   headline: string;
-  /** The measurements, and then the labelled lines. */
-  groups: readonly Block[];
+  measurements: readonly Measurement[];
+  /** The labelled lines. */
+  rows: readonly Row[];
 }
 
 /** `isMeasured`: the run got far enough for its figures to mean something. */
@@ -32,7 +33,8 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
   const { questions = [] } = result;
   const fixes = listAllFixes(result);
   const { hint, report, room = FULL_ROOM } = context;
-  const measurements = isMeasured ? listMeasurements(result, writeHeadline(result, true)) : listProven(result);
+  const heading = context.lacksHeading ? { text: '' } : writeHeadline(result, true);
+  const measurements = isMeasured ? listMeasurements(result, heading) : listProven(result);
   const remarks = listRemarks(result).filter(
     (remark) => !context.isShared?.(remark) && !measurements.some(({ text }) => text.includes(remark.text)),
   );
@@ -59,7 +61,8 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
   const all = [...shown, ...(isMeasured ? listDataRows(result) : [])];
   return {
     headline: writeHeadline(named, isMeasured).text,
-    groups: [{ measurements: all.toSorted(compareVerdicts) }, { rows }],
+    measurements: all.toSorted(compareVerdicts),
+    rows,
   };
 }
 
@@ -70,12 +73,23 @@ export function formatResult(result: RunResult, context: ResultContext, screen: 
 }
 
 function formatInRoom(result: RunResult, context: ResultContext, screen: Screen, isMeasured?: boolean): string {
-  const { headline, groups } = drawResult(result, context, isMeasured);
+  return formatDrawn(result, drawResult(result, context, isMeasured), screen);
+}
+
+/** `scenario` is what the verdict is about. */
+export function formatDrawn(
+  { verdict, scenario }: Pick<RunResult, 'verdict' | 'scenario'>,
+  { headline, measurements, rows }: DrawnResult,
+  screen: Screen,
+): string {
   const c = colorsFor(screen.color);
-  const word = VERDICT_LABELS[result.verdict];
-  const [first = '', ...more] = wrap(`${word} ${oneLine(result.scenario)}: ${headline}`, screen.width);
-  const head = [c.bold(painter(result.verdict, c)(word)) + first.slice(word.length), ...more];
-  return joinGroups([head, ...groups.map((group) => toLines(group, { ...screen, unbroken: [] }))]);
+  const word = VERDICT_LABELS[verdict];
+  const [first = '', ...more] = wrap(`${word} ${oneLine(scenario)}: ${headline}`, screen.width);
+  const head = [c.bold(painter(verdict, c)(word)) + first.slice(word.length), ...more];
+  return joinGroups([
+    head,
+    ...[{ measurements }, { rows }].map((group) => toLines(group, { ...screen, unbroken: [] })),
+  ]);
 }
 
 /** The fixes of all causes. */
