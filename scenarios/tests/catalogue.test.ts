@@ -29,7 +29,7 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
 
   async function runAll(some: string[], stacks: number) {
     if (some.length === 0) return;
-    const workers = stacks > 1 ? ['--workers', String(stacks), '--allow-commands'] : [];
+    const workers = ['--workers', String(stacks)];
     const options = ['--reuse-stacks', ...workers, '--seed', '42', '--out', CATALOGUE_REPORTS, '--json'];
     process.stderr.write(`${some.length} scenarios, ${stacks} at a time\n`);
     const run = startCli(['run', ...some, ...options]);

@@ -21,7 +21,7 @@ it('`run --workers` takes the first error of the harness for the result, as `run
   const stack = { settings: { etcdElectionMs: 60_000 } };
   const expected = { leader: 'stays', writeOutage: 'none' };
   writeFileSync(file, JSON.stringify({ name: 'etcd-refuses', title: 'etcd cannot start', stack, expect: expected }));
-  const args = ['run', file, '--workers', '1', '--out', OUT, '--json'];
+  const args = ['run', file, '--workers', '2', '--out', OUT, '--json'];
   const { exitCode, stdout, stderr } = await startCli(args, { PATRONI_CHAOS_TIMEOUT_FACTOR: '0.5' });
   expect(exitCode, stderr).toBe(3);
   expect(JSON.parse(stdout), stderr).toMatchObject({ verdict: 'error' });

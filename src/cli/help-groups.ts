@@ -19,7 +19,7 @@ const OPTIONS: Groups = {
   'What to run:':
     'for faults shrink shrink-for static drills all tag only shard runs rounds seed bail resume allow-commands',
   'Your application:': 'app url clients',
-  'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
+  'What to compare:': 'suites good bad matrix against baseline max-regression save-baseline',
   'Your cluster:':
     'patroni show-config haproxy pgbouncer etcd keepalived vip-manager env-file inventory extra-vars nodes watchdog entry via dcs host route',
   'The test cluster:': 'config set stack topology profile replication tls routes attach reuse-stacks keep setup',

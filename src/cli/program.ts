@@ -52,6 +52,7 @@ const RUN_EXAMPLES = {
     'run leader-kill --config patroni.yml --rto 45s --rpo 0',
   'Would shorter timers meet 30 s?':
     'run leader-kill --config patroni.yml --rto 30s \\\n    --set ttl=20,loop_wait=2,retry_timeout=6',
+  'May this change be merged?': 'run leader-kill --config cluster --rto 45s --against origin/main',
   'Several scenarios in CI': 'run switchover leader-stop --junit junit.xml',
   'How long is my service down?': 'run leader-kill --app ./serve --url http://127.0.0.1:8000/',
 };
@@ -105,9 +106,16 @@ export function program(finish: (result: CommandResult) => void): Command {
         'with --attach: print a JSON line on stdout at each fault, the recovery and the end',
       ).conflicts('json'),
     )
+    .addOption(
+      new Option(
+        '--against <revision|folder>',
+        'judge a change of --config: fail if it is worse than the files there',
+      ).conflicts(['attach', 'keep', 'bail', 'compose', 'ssh', 'kube']),
+    )
+    .option('--max-regression <length|percent>', 'how much longer the worst case may get (default: 10%, at least 2s)')
     .option('--reuse-stacks', 'scenarios with the same settings share a test cluster, one after another', false)
     .option('--junit <file>', 'write the results of all runs to one JUnit file')
-    .option('--verbose', 'also show the start-up, all checks and the charts', false)
+    .option('--verbose', 'also show all events, all checks and the charts', false)
     .option('--setup', 'prepare this machine first, as `setup` does', false)
     .addOption(JSON_OPTION)
     .action(
@@ -119,7 +127,7 @@ export function program(finish: (result: CommandResult) => void): Command {
         return runCommand(names, options);
       }),
     );
-  shortenHelp(run, RUN_EXAMPLES, 'config set rto rpo versions app url junit out keep verbose json').addHelpText(
+  shortenHelp(run, RUN_EXAMPLES, 'config set rto rpo against versions app url junit out keep verbose json').addHelpText(
     'after',
     EXIT_CODES,
   );

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { AuditResult } from '../../audit/result.js';
 import { PLANTS, SECRET, writeCluster } from '../../audit/testing/plants.js';
-import { auditCommand, twinsAtOnce } from './audit.js';
+import { auditCommand } from './audit.js';
 
 const ASYNCHRONOUS = PLANTS.find(({ rule }) => rule === 'asynchronous');
 
@@ -190,17 +190,4 @@ describe('audit --resume', () => {
     const { options } = cluster();
     await expect(auditCommand(undefined, { ...options, resume: options.out })).rejects.toThrow('directory of an audit');
   });
-});
-
-it.each([
-  [false, 3, 2, 3],
-  [true, 1, 2, 3],
-  [true, 3, 2, 2],
-  [true, 3, 16, 6],
-])('with TLS %s and %i proxies, %i cores carry %i twins', (tls, proxies, cores, twins) => {
-  const programs = Array.from({ length: proxies }, (_one, at) => ({
-    program: 'haproxy' as const,
-    host: `proxy${at + 1}`,
-  }));
-  expect(twinsAtOnce({ tls, programs }, { cores, memoryBytes: 2 ** 34 })).toBe(twins);
 });

@@ -8,11 +8,10 @@ import { type AuditRequest } from '../../audit/input/request.js';
 import { AuditStore } from '../../audit/twin/store.js';
 import type { Substitutes } from '../../cluster/source/source.js';
 import { fittedToEngine } from '../../deployment/input/without-address.js';
-import { isSpread } from '../../commands/campaign/queue/spread-options.js';
+import { chooseWorkers } from '../../commands/campaign/queue/choose-workers.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import { wallNow } from '../../core/clock.js';
 import { shownPath } from '../../core/shown-path.js';
-import { readCapacity, countStacks, type Capacity } from '../../infra/docker/capacity.js';
 import { withDataChoices } from '../../scenario/file/data-files.js';
 import { withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
 import { hasData } from '../../scenario/file/data.js';
@@ -26,7 +25,6 @@ import { summarizeConfig } from '../run/config-summary.js';
 import { namePaths } from '../../deployment/input/read-config.js';
 import { addAnswers } from '../../deployment/input/answers.js';
 import { type AuditCommandOptions, requestOf } from './request.js';
-import { wayOf } from '../../cluster/topology/programs/way.js';
 import { printFileList } from './file-list.js';
 import { checkOutputs, listenerOf, endAudit } from './output.js';
 import { findSubstitutes } from '../../deployment/input/substitutes.js';
@@ -67,9 +65,9 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
   const audit = new Audit(plan, { ...kept, startedAt }, store);
   const report = shownPath(join(store.path, 'report.html'));
   const needsMachine = withData || stack.clients !== undefined;
-  const isParallel = usesEngine && !isSpread(execution) && !needsMachine;
-  const atOnce = isParallel ? Math.min(twinsAtOnce(plan.input.stack, await readCapacity()), plan.drills.length) : 1;
-  const how = { ...execution, ...(atOnce > 1 && { workers: atOnce }), reuseStacks: true, keepAll: true };
+  const count = usesEngine && !needsMachine ? plan.drills.length : 1;
+  const spread = await chooseWorkers(execution, { count, stacks: [plan.input.stack], isLight: true });
+  const how = { ...spread, reuseStacks: true, keepAll: true };
   const openContext = () => ({ signal: interruptible(log), log });
   const failure = await failureOf(
     audit.run(
@@ -108,13 +106,4 @@ async function storeFor(
     store: await AuditStore.create(basename(parent) === 'audit' ? dirname(parent) : out, { ...request, startedAt }),
     startedAt,
   };
-}
-
-/**
- * How many twins the engine carries. One that waits for its key to expire needs little of a core. With TLS and
- * several proxies it needs most of one, since each health check is a handshake.
- */
-export function twinsAtOnce(stack: Pick<Stack, 'tls' | 'programs'>, capacity: Capacity): number {
-  const isHeavy = Boolean(stack.tls) && wayOf(stack).proxies.length > 1;
-  return countStacks(capacity, (cores) => (isHeavy ? cores : cores + 1));
 }

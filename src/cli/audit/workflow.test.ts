@@ -63,3 +63,12 @@ it("the manual's workflow for timing reports uses commands and options that exis
 it('no workflow of the manual needs code scanning', () => {
   expect(texts.filter((text) => /upload-sarif|security-events/.test(text))).toEqual([]);
 });
+
+it("the manual's workflow for a change has at most 15 lines, and one command with options that exist", async () => {
+  expect(quoted[0]?.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
+  const [first = '{}'] = quoted;
+  expect(Object.keys((parse(first) as Workflow).jobs ?? {})).toEqual(['change']);
+  expect(await Promise.all(callsIn('change').map(parsed))).toMatchObject([
+    { command: 'run', operands: ['leader-kill'], options: { config: ['cluster'], against: 'origin/main' } },
+  ]);
+});

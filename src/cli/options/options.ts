@@ -170,7 +170,7 @@ export function addWorkerOptions(command: Command, conflicts: readonly string[] 
     )
     .option(
       '--allow-commands',
-      "start a file's services here; run sql and exec steps on your compose project or on workers",
+      "start a file's services here; run sql and exec steps on your compose project or on other machines",
     );
 }
 

@@ -1,13 +1,17 @@
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { readHistory } from '../../history/read.js';
+import type { Execution } from '../../commands/request/parts.js';
+import { prepareApplying, prepareSelection, runOnMachine, type Selected } from './run-selection.js';
 import { withExecutor } from '../../commands/campaign/executor.js';
 import { asChaosError, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
-import type { JobOutcome } from '../../run/jobs/job.js';
+import type { JobListener, JobOutcome } from '../../run/jobs/job.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { OtherStackError } from '../../run/stack/attach-stack.js';
 import { fileOfScenario } from '../../scenario/file/files.js';
 import { adaptToCaller, addCallerEvents } from './caller-events.js';
-import { prepareJobs, type FileJob } from '../../run/jobs/prepare.js';
+import type { FileJob } from '../../run/jobs/prepare.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import type { RunOutcome } from '../../run/run.js';
 import { selectScenarios, type Selection } from '../../scenario/file/select.js';
@@ -20,11 +24,8 @@ import { log, logWhatFilesSay, progressOf } from './run-progress.js';
 import type { Done } from './print-runs.js';
 import { terminalWidth, useColor } from './screen.js';
 import { summaryOptions } from './summary-options.js';
-import { resolveChoices } from '../../commands/request/choices.js';
 import { findReport } from '../../run/output/directory.js';
 import type { NodeNames } from '../../core/node-names.js';
-import type { Choices } from '../../scenario/file/to-run.js';
-import { ACCEPTANCE } from '../../scenario/file/acceptance-schema.js';
 
 export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selection, 'names'>> {
   out: string;
@@ -34,6 +35,9 @@ export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selectio
   verbose?: boolean;
   /** Stdout gets a JSON line for each event that a test waits for, and stderr gets the summary. */
   events?: boolean;
+  /** The git revision or the folder with the configuration before a change. */
+  against?: string | undefined;
+  maxRegression?: string | undefined;
   json: boolean;
 }
 
@@ -49,6 +53,10 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   if (options.events && !options.attach)
     throw new UsageError('expected --events with --attach: your test needs the cluster of `patroni-chaos up`');
   const selected = await selectScenarios({ all: false, ...options, names });
+  if (options.against !== undefined)
+    return (await import('./against.js')).runAgainst(options.against, { selected, names }, request, options);
+  if (options.maxRegression !== undefined)
+    throw new UsageError('expected --max-regression with --against: there is nothing to compare with');
   if (options.dryRun && target)
     return (await import('./dry-run.js')).dryRunCommand(selected, target, stack, options.json);
   const done: Done[] = [];
@@ -77,72 +85,66 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   return { ...ending, stdout: '' };
 }
 
-/** Takes the failures that do not apply to the user's cluster out of the acceptance test, and says why. */
-async function leaveOut(
-  selection: Parameters<typeof prepareJobs>[0],
-  { userStack, listLeftOut }: Choices,
-): Promise<void> {
-  const reasons = (userStack && (await listLeftOut?.(userStack))) ?? new Map<string, string>();
-  const leftOut = selection.selected.filter((name) => reasons.has(name) && !selection.names.includes(name));
-  for (const name of leftOut) log(`${name} is left out. ${reasons.get(name)}`);
-  selection.selected = selection.selected.filter((name) => !leftOut.includes(name));
-}
-
 /** Adds the outcomes to `done` one by one, and narrows `selection` to what applies. */
 async function runSelected(
-  selection: Parameters<typeof prepareJobs>[0],
+  selection: Selected,
   request: Request,
   options: RunCommandOptions,
   done: Done[],
 ): Promise<void> {
-  const choices = {
-    ...(await resolveChoices(request.stack, { log, attach: options.attach, attachTo: options.attachTo })),
-    out: options.out,
-    seed: options.seed,
-  };
-  const isAcceptanceTest = options.tag === ACCEPTANCE;
-  if (isAcceptanceTest) await leaveOut(selection, choices);
-  const checked = await prepareJobs(selection, { ...choices, awaitsCluster: request.target !== undefined }, log);
+  const { choices, jobs: checked } = await prepareSelection(selection, request, options);
   const beforeRun = { chosenRoutes: options.routes, isBrief: true };
   // Before the engine is prepared, which can take minutes. A running cluster's files are read only later.
   if (!request.target) await logWhatFilesSay(checked, beforeRun);
   const overview = { junit: options.junit, indexIn: checked.length > 1 ? options.out : undefined };
   // Written now and after every run: an unwritable file is noticed at once, and no result is lost.
   await writeOverview(done, overview);
-  await withExecutor(request, { jobs: checked, signal: interruptible(log), log }, async (executor) => {
-    const { userStack } = executor;
-    // Nothing resumes a run, and the command that repeats it has to work as it is printed.
-    if (userStack?.project && request.target) userStack.project.options = request.target.options;
-    if (isAcceptanceTest && userStack) await leaveOut(selection, { ...choices, userStack });
-    const prepared = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
-    const jobs = options.events ? prepared.map(adaptToCaller) : prepared;
-    if (userStack) await logWhatFilesSay(jobs, beforeRun);
-    const listener = progressOf(jobs, request.execution, options.verbose);
+  const context = { signal: interruptible(log), log };
+  const listen = (jobs: readonly FileJob[], execution: Execution): JobListener<FileJob> => {
+    const listener = progressOf(jobs, execution, options.verbose);
     const progress = options.events ? addCallerEvents(listener) : listener;
-    await executor.runAll(jobs, {
+    const places: number[] = [];
+    return {
       ...progress,
       onEnd: async (job, outcome) => {
         await progress.onEnd(job, outcome);
         const { events, keptCluster, ...kept } = outcome;
-        const shown =
-          events && !options.json ? await prepareSummary({ ...kept, events }, job.file, options) : undefined;
+        const shown = options.json ? undefined : await prepareSummary({ ...kept, events }, job.file, options);
         const access = keptCluster
           ? await describeAccess(keptCluster, kept.result.nodeNames)
           : await suggestUp(kept, job, options);
         if (options.json) process.stderr.write(access);
-        done.push({ ...kept, shown, access });
+        // In the order of the selection, whichever run ends first.
+        const place = jobs.indexOf(job);
+        done.splice(places.filter((other) => other < place).length, 0, { ...kept, shown, access });
+        places.push(place);
         await writeOverview(done, overview);
       },
-    });
+    };
+  };
+  const adapt = (jobs: FileJob[]): FileJob[] => (options.events ? jobs.map(adaptToCaller) : jobs);
+  if (!request.target) return runOnMachine(adapt(checked), request.execution, listen, context);
+  const { options: ofTarget } = request.target;
+  await withExecutor(request, { jobs: checked, ...context }, async (executor) => {
+    const { userStack } = executor;
+    // Nothing resumes a run, and the command that repeats it has to work as it is printed.
+    if (userStack?.project) userStack.project.options = ofTarget;
+    const jobs = await prepareApplying(selection, { ...choices, userStack }, options.tag);
+    await logWhatFilesSay(jobs, beforeRun);
+    await executor.runAll(jobs, listen(jobs, request.execution));
   });
 }
 
 async function prepareSummary(
-  outcome: RunOutcome,
+  outcome: JobOutcome & { events: RunOutcome['events'] | undefined },
   file: string,
   { routes, verbose }: RunCommandOptions,
 ): Promise<Done['shown']> {
-  const { result, events, directory, failure } = outcome;
+  const { result, directory, failure } = outcome;
+  const history = join(directory, 'history.ndjson');
+  // A worker on another machine may have kept the history of a pass.
+  if (!outcome.events && !existsSync(history)) return undefined;
+  const events = outcome.events ?? (verbose || result.aborted ? await readHistory(history) : []);
   return {
     // Many histories would fill the memory, and a brief result asks only whether its run was aborted.
     events: verbose ? events : events.filter(({ kind }) => kind === 'aborted'),

@@ -21,7 +21,11 @@ export function estimateCampaignMs(campaign: Campaign, planned: readonly Planned
   return ofCells.reduce((sum, ms) => sum + ms, 0);
 }
 
-function estimateRoundMs({ scenario, settings }: PlannedCell, needsNewStack: boolean): number {
+/** How long one run takes, by its steps and timers. */
+export function estimateRoundMs(
+  { scenario, settings }: Pick<PlannedCell, 'scenario' | 'settings'>,
+  needsNewStack: boolean,
+): number {
   const loopMs = 1000 * settings.loopWait;
   const estimateStepMs = (step: SingleStep): number => {
     // About six cuts, each after two HA cycles, and then the demotion.

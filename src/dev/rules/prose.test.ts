@@ -72,6 +72,7 @@ const FOR_EXAMPLE = [
   'failover.ts',
   'failover.test.ts',
   'index.md',
+  'change.md',
   'bug-report.md',
   'runbook-script.md',
 ];

@@ -23,7 +23,7 @@ const ORDER = Object.entries({
   // The empty name stands for all that lies in no other part.
   deployment: ['', 'sources', 'input'],
   rules: ['', 'weigh', 'question'],
-  commands: ['request', 'campaign', 'bisect', 'library', 'hatest', 'explore'],
+  commands: ['request', 'campaign', 'change', 'bisect', 'library', 'hatest', 'explore'],
   'index.ts': [],
   'vitest.ts': [],
   // The harness ends here.

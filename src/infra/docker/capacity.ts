@@ -20,7 +20,9 @@ const RESERVED_BYTES = 512 * MEBIBYTE;
 export async function readCapacity(connect: () => Promise<Capacity> = connectEngine): Promise<Capacity> {
   try {
     const { cores, memoryBytes } = await connect();
-    return { cores: Math.min(cores, availableParallelism()), memoryBytes };
+    // Node takes the limits of its own container into both figures. Without one, `constrainedMemory` is 0 or huge.
+    const ownBytes = process.constrainedMemory() || Infinity;
+    return { cores: Math.min(cores, availableParallelism()), memoryBytes: Math.min(memoryBytes, ownBytes) };
   } catch (error) {
     if (error instanceof EnvironmentError) return { cores: 1, memoryBytes: 0 };
     throw error;

@@ -29,7 +29,7 @@ export function withQueueExecutor<T>(
         spentMs += spread.reduce((sum, { campaign }) => sum + (campaign.cells[0]?.rounds[0]?.durationMs ?? 0), 0);
       },
     });
-    if (runs > 0)
+    if (runs > 0 && (options.queue !== undefined || options.swarm))
       context.log(`${formatCount(runs, 'run')} in ${formatCount(Math.ceil(spentMs / 60_000), 'machine minute')}`);
     return result;
   });

@@ -47,7 +47,8 @@ export async function withWorkers<T>(
 ): Promise<T> {
   const given = url === undefined ? null : parseQueueUrl(url);
   const cleanup = new Cleanup();
-  const flags = allowCommands ? ['--allow-commands'] : [];
+  // Only this command can fill a queue of its own, so its workers may do what it may do itself.
+  const flags = allowCommands || (!given && !swarm) ? ['--allow-commands'] : [];
   const coordinator = randomUUID();
   const connect = async () => {
     const engine = await connectEngine();
