@@ -7,6 +7,9 @@
 /** The user's name for each node, by ours. Undefined where they are the same. */
 export type NodeNames = Readonly<Record<string, string>> | undefined;
 
+/** A scope that a test cluster can have. It stands in YAML, in keys of the DCS and in commands. */
+export const SCOPE = /^[a-z\d]\w*(?:[.-]\w+)*$/i;
+
 /** One of our numbered names, unless it is part of a path or of a longer name. HAProxy logs `postgres_rw/patroni1`. */
 const OUR_NAME = /(?:(?<![\w/.-])|(?<=\bpostgres_r[wo]\/))[a-z]+\d(?![\w/]|[.-]\w)/g;
 

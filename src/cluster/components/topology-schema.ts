@@ -96,4 +96,7 @@ export const topologySchema = z.strictObject({
     .describe('The variables for what belongs to a run rather than to a profile.'),
 });
 
-export type Topology = z.infer<typeof topologySchema>;
+export type Topology = z.infer<typeof topologySchema> & {
+  /** The name that Patroni gets for the cluster, if the stack has one. */
+  scope?: string;
+};

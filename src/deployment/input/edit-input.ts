@@ -21,8 +21,11 @@ async function loadEdited(input: Input, edits: readonly Edit[]): Promise<Input> 
   const { source, deployment } = input.imported;
   const imported = await importSource(editSource(source, edits, deployment));
   // Options may have chosen the twin's packages.
-  const { suite, versions, patroniSource, changes, nodeNames } = input.stack;
-  const stack = await checkedStack({ ...imported.stack, suite, versions, patroniSource, changes, nodeNames }, '');
+  const { suite, versions, patroniSource, changes, scope, nodeNames } = input.stack;
+  const stack = await checkedStack(
+    { ...imported.stack, suite, versions, patroniSource, changes, scope, nodeNames },
+    '',
+  );
   // Without any file of a node, only the twin can take a node's setting.
   const ofTwin = edits.filter(({ of }) => of === 'node' && deployment.nodes.files.size === 0);
   return { ...input, imported, stack: ofTwin.length > 0 ? await withEdits(stack, ofTwin) : stack };

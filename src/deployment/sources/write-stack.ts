@@ -1,14 +1,24 @@
 import { Document, isCollection, isSeq, visit } from 'yaml';
 import type { ImportedStack } from './import-stack.js';
-import { assignNodeNames, type NodeNames } from '../../core/node-names.js';
+import { decidedText } from '../../cluster/source/addresses.js';
+import { assignNodeNames, SCOPE, type NodeNames } from '../../core/node-names.js';
 
 /** The user's name for each node of the twin. */
 export function nameNodes({ stack, members }: Pick<ImportedStack, 'stack' | 'members'>): NodeNames {
   return assignNodeNames(members, stack.nodes ?? 3);
 }
 
+/** The user's scope, if a test cluster can have it. */
+function findScope({ source, deployment }: Pick<ImportedStack, 'source' | 'deployment'>): string | undefined {
+  const [first] = deployment.nodes.files.values();
+  const scope = source.cluster?.scope ?? decidedText(first?.values['scope']);
+  return scope !== undefined && SCOPE.test(scope) ? scope : undefined;
+}
+
 /** The text of a stack file. It has the keys that `stack:` of a scenario has. */
-export function renderStack({ stack, members, legend }: ImportedStack, command: string): string {
+export function renderStack(imported: ImportedStack, command: string): string {
+  const { stack, members, legend } = imported;
+  const scope = findScope(imported);
   // Servers, members and folders are often named after their addresses.
   const known = Object.entries(legend?.names ?? {}).filter(([standIn]) => /^(patroni|dcs|nobody)\d/.test(standIn));
   const masked = (text: string): string =>
@@ -24,6 +34,7 @@ export function renderStack({ stack, members, legend }: ImportedStack, command: 
   ];
   const comment = lines.map((line) => `# ${masked(line).replaceAll(/\s+/g, ' ')}\n`).join('');
   const document = new Document({
+    scope: scope !== undefined && masked(scope) === scope ? scope : undefined,
     nodeNames: nameNodes({ stack, members: members.filter(({ name }) => masked(name) === name) }),
     ...stack,
     changes: stack.changes?.map((one) => JSON.parse(masked(JSON.stringify(one))) as unknown),

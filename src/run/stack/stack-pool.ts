@@ -94,7 +94,7 @@ export class StackPool {
 /** Key of a stack. Requests with the same key can share one, if necessary after `reconfigure`. */
 export function stackKey({ topology, settings }: Pick<StackRequest, 'topology' | 'settings'>): string {
   // Stacks with parts of their own have the name of their topology, and another compose file.
-  return JSON.stringify([topology.composeFile, fixedSettings(settings)]);
+  return JSON.stringify([topology.composeFile, topology.scope, fixedSettings(settings)]);
 }
 
 /** Whether the stack can serve another run: no step changed it, all nodes came back, and nothing is left. */

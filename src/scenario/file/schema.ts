@@ -20,6 +20,7 @@ import { expectSchema } from './expect-schema.js';
 import { builtInShape } from './built-in-schema.js';
 import { filesSaySchema } from './files-say.js';
 import { acceptanceSchema } from './acceptance-schema.js';
+import { SCOPE } from '../../core/node-names.js';
 
 /** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */
 
@@ -85,6 +86,11 @@ const plainSchema = z.strictObject({
         .optional()
         .meta({ readOnly: true })
         .describe('The lines of those files that a report can name.'),
+      scope: z
+        .string()
+        .regex(SCOPE, 'expected letters, digits, _, . and -')
+        .optional()
+        .describe("Patroni's name for the cluster, as patronictl takes it. By default it is chaos."),
       nodeNames: z
         .record(z.string().regex(/^[a-z]+\d$/), z.string().min(1))
         .optional()

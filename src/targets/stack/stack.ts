@@ -94,7 +94,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
       const network = await createNetwork(engine.docker, name, runId, composeLabels(composeProject));
       const addresses = fixedAddresses(topology, network);
       const environment = {
-        ...twinVariables({ topology, network, credentials, scope: SCOPE }),
+        ...twinVariables({ topology, network, credentials, scope: topology.scope ?? DEFAULT_SCOPE }),
         ...runVariables(options, tag, runId, credentials),
         ...(secrets && tlsVariables(secrets)),
         ...(await provideDisks(options, tag, runId)),
@@ -128,7 +128,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
       composeProject,
       topology,
       credentials,
-      scope: SCOPE,
+      scope: topology.scope ?? DEFAULT_SCOPE,
       toolsImage: options.images.names.tools,
     };
     const versionless = secrets ? await withTls(engine, plain, secrets, options.signal) : plain;
@@ -177,7 +177,7 @@ export async function removeStack(engine: Engine, runId: string): Promise<void> 
   await removeRuns(engine.docker, await listResources(engine.docker, runId));
 }
 
-const SCOPE = 'chaos';
+const DEFAULT_SCOPE = 'chaos';
 
 function newCredentials(): Credentials {
   const password = () => randomBytes(18).toString('base64url');
@@ -197,7 +197,7 @@ function runVariables(
     [run.id]: runId,
     [run.imageTag]: imageTag,
     [run.bindAddress]: engine.bindAddress,
-    [run.scope]: SCOPE,
+    [run.scope]: topology.scope ?? DEFAULT_SCOPE,
     ...(run.etcdToken ? { [run.etcdToken]: runId } : {}),
     ...freeVariables(options),
     [accounts.superuser.passwordEnv]: credentials.superuser,
