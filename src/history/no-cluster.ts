@@ -37,6 +37,23 @@ export interface NoCluster {
   ignoredLines?: ClusterProblem[];
 }
 
+const OF_ROUTE: readonly (Sign | undefined)[] = ['no-way-in', 'write-dead-end', 'read-dead-end', 'speaks-http'];
+
+/** Whether the nodes formed a cluster, and only the route of the applications does not lead to it. */
+export function hasFormed({ primaries, problems }: NoCluster): boolean {
+  return primaries.length < 2 && problems.length > 0 && problems.every(({ sign }) => OF_ROUTE.includes(sign));
+}
+
+/** What became of the user's configuration, as a clause. Unless `isCertain`, our test cluster may be at fault. */
+export function describeNoCluster(isFormed: boolean, isCertain = true): string {
+  const doubt = ', but it may differ from yours';
+  if (isFormed)
+    return isCertain
+      ? 'the cluster formed, but applications cannot use it'
+      : `applications cannot use the test cluster${doubt}`;
+  return isCertain ? 'this configuration formed no cluster' : `the test cluster did not form${doubt}`;
+}
+
 /** The problems as sentences, each with its quote and the user's line. Nodes that fail alike share one quote. */
 export function describeProblems(problems: readonly ClusterProblem[]): string {
   const keyOf = ({ text, logLine, at }: ClusterProblem): string => `${at} ${fingerprintError(logLine ?? text)}`;

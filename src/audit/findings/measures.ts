@@ -84,6 +84,6 @@ function measureChecks(result: RunResult): Measure[] {
 
 /** What a check found, with the state that the run shows of an outage which no timer explains. */
 function describeFailure(check: Check, { causes }: RunResult): string | undefined {
-  const cause = causes?.find((one) => one.check === check.name && one.state);
+  const cause = causes?.find((one) => one.check === check.name && one.state && !one.state.isAside);
   return cause ? `${cause.finding} ${cause.explanation ?? ''}`.trim() : check.reason;
 }

@@ -448,7 +448,7 @@ describe('the drills', () => {
         drills: 'leader-network-loss',
         shows: (name) => (name === 'leader-network-loss' ? shown : {}),
       });
-      const figure = '2.00 s (20.6 s at worst)';
+      const figure = '2.00 s (at worst 20.6 s)';
       expect(readFileSync(join(store.path, 'report.html'), 'utf8')).toContain(`>${figure}</text>`);
       expect(printEnding(result)).toContain(`So far: ${figure} in leader-network-loss.`);
     });

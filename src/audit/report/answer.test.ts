@@ -81,7 +81,7 @@ describe('the headline', () => {
     const measures = drills.flatMap((drill) => (drill.name === 'leader-kill' ? drill.measures : []));
     for (const one of measures) if (one.kind === 'outage') one.worstMs = 31_700;
     const [rto] = objectivesOf(await planAudit(input, OBJECTIVES, 'leader-kill,leader-network-loss'), drills);
-    expect(describeState({ state: 'met', worst: rto.worst })).toBe('20.0 s (31.7 s at worst) in leader-kill');
+    expect(describeState({ state: 'met', worst: rto.worst })).toBe('20.0 s (at worst 31.7 s) in leader-kill');
   });
 
   it('says for which way the RTO holds, where no proxy was given', async () => {

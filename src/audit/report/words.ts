@@ -99,11 +99,11 @@ const COUNTED: Readonly<Partial<Record<Measure['kind'], string>>> = {
   unanswered: 'never answered',
 };
 
-/** "160 ms (20.6 s at worst)". The worst case is what is compared with the RTO. */
+/** "160 ms (at worst 20.6 s)". The worst case is what is compared with the RTO. */
 function formatWithWorst({ short, worstMs, endlessWait }: Measure): string {
   if (endlessWait !== undefined) return `${short} (at worst without end)`;
   const worst = worstMs === undefined ? short : formatDuration(worstMs);
-  return worst === short ? short : `${short} (${worst} at worst)`;
+  return worst === short ? short : `${short} (at worst ${worst})`;
 }
 
 export function describeFigure(worst: Observation): string {

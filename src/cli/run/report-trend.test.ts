@@ -37,7 +37,7 @@ describe('a night that got worse', () => {
     store(3, slower());
     const { html, markdown, exitCode } = await report();
     expect(markdown).toContain(
-      'SLOWER: leader-kill got slower on 2027-01-02 03:00: writes were down for 14.4 s instead of 5.50 s (8.90 s longer). Changed: HAProxy rise 2 → 5.',
+      'SLOWER: leader-kill got slower on 2027-01-02 03:00: writes were down for 14.4 s instead of 5.50 s in the campaign before (8.90 s longer). Changed: HAProxy rise 2 → 5.',
     );
     expect([exitCode, html.match(/class="point \w+"/g)]).toEqual([
       0,
@@ -84,10 +84,10 @@ it('`report` removes the links to rounds that were cleaned up, and keeps the oth
     ...new Set(readFileSync(join(directory, 'report.html'), 'utf8').match(/(?<=href=")[^"]+/g)),
   ];
   await reportCommand([directory], {});
-  expect(listLinks()).toEqual(['rounds/01/report.html', 'rounds/02/report.html']);
+  expect(listLinks()).toEqual(['rounds/01/report.html', 'rounds/02/report.html', 'rounds.csv']);
   rmSync(join(directory, 'rounds', '01'), { recursive: true });
   await report();
-  expect(listLinks()).toEqual(['rounds/02/report.html']);
+  expect(listLinks()).toEqual(['../../../index.html', 'rounds/02/report.html', 'rounds.csv']);
 });
 
 describe('the trend', () => {

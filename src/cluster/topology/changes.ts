@@ -98,6 +98,11 @@ export function isHarmless({ kind }: Change): boolean {
   return kind in HARMLESS_KINDS;
 }
 
+/** Returns the difference that says which value Patroni runs in place of the one that the files give a timer. */
+export function findReplacedValue(changes: readonly Change[] = [], timer: string): Change | undefined {
+  return changes.find(({ was, runsAs }) => runsAs !== undefined && was.split(/\W+/).includes(timer));
+}
+
 /** Marks a harmless difference as routine, unless it is of a listed kind or sets `routine` itself. */
 export function markRoutine({ routine, ...change }: Change): Change {
   const isUsual = !LISTED_KINDS.includes(change.kind) && change.option === undefined;

@@ -18,6 +18,7 @@ import { excludesZero, quantile } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
 import {
   describeChange,
+  findJudgedChange,
   nameTotal,
   NO_LENGTH,
   formatShiftInterval,
@@ -178,7 +179,8 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     ...others.map((other) => other.outcome),
     uncompared.length > 0 ? 'inconclusive' : 'none',
   ]);
-  const { summary, numbers } = describeComparison(changes[measure], found, allowed, {
+  const medians = findMedians([{ before, after }], measure);
+  const { summary, numbers } = describeComparison(findJudgedChange({ changes, measure, medians }), found, allowed, {
     measure,
     rounds: now.length,
     before: old.length,
@@ -197,9 +199,7 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     { outcome: found, text: summary },
   ];
   const where = after.name === '' ? '' : `${after.name}: `;
-  const [medianBefore, medianNow] = [before, after].map((cell) =>
-    formatStatistic(summarize(listSamples(cell, measure)), 'p50Ms'),
-  );
+  const [medianBefore, medianNow] = [medians.before, medians.after].map((one) => formatStatistic(one, 'p50Ms'));
   return {
     cell: after.name,
     baselineRounds: old.length,
@@ -211,7 +211,7 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     outageOutcome: found,
     lossOutcome,
     allowedMs: allowed,
-    medians: findMedians([{ before, after }], measure),
+    medians,
     changes,
     ...(clients.length > 0 && { clients }),
     outcome,

@@ -116,7 +116,7 @@ const attemptSchema = z.object({
   /** Why the round did not pass. */
   cause: z.string().nullable(),
   /** Present if it ended before its fault. */
-  endedEarly: z.enum(['no-cluster', 'before-fault']).optional(),
+  endedEarly: z.enum(['no-cluster', 'no-route', 'before-fault']).optional(),
   /** As in run.json. Absent if the user's files have said nothing. */
   advice: adviceSchema.optional(),
   /** Why its first run was inconclusive, if the executor repeated it: a single job on the queue, or before 0.12.0. */
@@ -197,6 +197,8 @@ const storedSettingsSchema = z.record(z.string(), z.union([z.string(), z.number(
 
 /** The cluster of a configuration. */
 const setupSchema = z.object({
+  /** The user's name for the cluster that was copied. */
+  scope: z.string().optional(),
   nodes: z.int(),
   dcs: z.object({ title: z.string(), members: z.int() }).optional(),
   /** That of the load's route. */

@@ -33,7 +33,6 @@ import { requireSameCluster, withoutConsent } from '../../targets/shared/identit
 import { locateBaseline, writableBaseline } from './save-baseline.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-options.js';
 import { resolveChoices } from '../request/choices.js';
-import { addShorterTimers, COMPARE_FILES, suggestShorterTimers } from './shorter-timers.js';
 import { parseScenario } from '../../scenario/file/load.js';
 import { refuseMasked } from '../../scenario/file/stored.js';
 import { applySources, keepOriginals, readOriginals, refuseNeedless, restoreOriginalsFrom } from './originals.js';
@@ -163,27 +162,17 @@ async function begin(
   refuseChosenTwice(dimensions, choices);
   const [runs, seed] = [options.runs ?? DEFAULT_RUNS, options.seed ?? freshSeed()];
   refuseTooManyRounds(runs, dimensions);
-  const plan = async (chosen: Choices) => {
-    const resolved = new Map<Configuration, Choices>();
-    const load = async (configuration: Configuration) => {
-      const own = await resolveChoices(applyConfiguration(chosen, configuration), { log: options.log });
-      resolved.set(configuration, own);
-      return loadToRun(file, own);
-    };
-    const cells = await planCampaign(load, dimensions, chosen.awaitsCluster);
-    if (!chosen.awaitsCluster) await recordConfigurations(cells, resolved);
-    // The first configuration stands for the campaign.
-    const scenario = await load(Object.fromEntries(dimensions.filter(isWhole).map((one) => [one.name, one.values[0]])));
-    return { cells, scenario, campaign: newCampaign(scenario, cells, { runs, seed, dimensions }) };
+  const resolved = new Map<Configuration, Choices>();
+  const load = async (configuration: Configuration) => {
+    const own = await resolveChoices(applyConfiguration(choices, configuration), { log: options.log });
+    resolved.set(configuration, own);
+    return loadToRun(file, own);
   };
-  const isOfTtl = dimensions.some((one) => one.name === 'ttl');
-  const { cells, scenario, campaign } = await plan(choices).catch(async (error: unknown) => {
-    if (!(error instanceof UsageError) || error.code !== 'MATRIX_REFUSED' || !isOfTtl) throw error;
-    // Only a command that would be accepted is suggested.
-    const mended = await plan(addShorterTimers(choices, dimensions)).catch(() => Promise.reject(error));
-    const hint = suggestShorterTimers(mended.campaign, name, choices);
-    throw new UsageError(error.message, { code: error.code, cause: error, hint });
-  });
+  const cells = await planCampaign(load, dimensions, choices.awaitsCluster);
+  if (!choices.awaitsCluster) await recordConfigurations(cells, resolved);
+  // The first configuration stands for the campaign.
+  const scenario = await load(Object.fromEntries(dimensions.filter(isWhole).map((one) => [one.name, one.values[0]])));
+  const campaign = newCampaign(scenario, cells, { runs, seed, dimensions });
   if (options.among !== undefined) campaign.among = options.among;
   const openStore = async () => {
     const store = CampaignStore.create(options.out, scenario.name, campaign.seed, new Date(campaign.startedAt));
@@ -219,7 +208,7 @@ function refuseChosenTwice(dimensions: readonly Dimension[], choices: Choices): 
   if (twice.name === 'stack')
     throw new UsageError('expected your files either with --config or in --matrix config=…, got both', {
       code: 'MATRIX_INVALID',
-      hint: `Leave out --config (or --stack), and name every side in the matrix: \`${COMPARE_FILES}\``,
+      hint: 'Leave out --config (or --stack), and name every side in the matrix: `--matrix config=now.yml,new.yml`',
     });
   const message = `expected either --${twice.name} or --matrix ${twice.name}=…, got both`;
   throw new UsageError(message, { code: 'MATRIX_INVALID' });

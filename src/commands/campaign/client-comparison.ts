@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
 import type { Attempt, Campaign, Cell, ClientComparison, ComparisonOutcome, Round } from './campaign.js';
-import { formatChange, NO_LENGTH } from './format-measures.js';
+import { formatChange, NO_LENGTH, sizeByMedians } from './format-measures.js';
 import { compareLosses, describeLosses } from './lost-writes.js';
 import { listSamples, valuesOf } from './measures.js';
 import { allowedMs, findWorst, judgeShift, type MaxRegression } from './regression.js';
@@ -99,7 +99,7 @@ function compareOutage({ name, comparisons, ...cells }: Sides, max: MaxRegressio
     const limit = `the ${formatDuration(allowed)} that are allowed`;
     const texts = {
       none: `Any change of the outage of ${name} is within ${limit}`,
-      regression: `The outage of ${name} was ${formatChange(shift.estimate, shift.hasLowerBounds)} than in the baseline, more than ${limit}`,
+      regression: `The outage of ${name} was ${formatChange(sizeByMedians(shift, baselineP50Ms, p50Ms).estimate, shift.hasLowerBounds)} than in the baseline, more than ${limit}`,
       inconclusive: `More rounds are needed to tell whether the outage of ${name} grew by more than ${limit}`,
     };
     return { outcome, text: texts[outcome] };

@@ -4,7 +4,9 @@ import { excludesZero } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
 import {
   describeChange,
+  findJudgedChange,
   formatChange,
+  MEASURE_LABELS,
   formatShiftInterval,
   NO_LENGTH,
   NOTABLE_MS,
@@ -33,10 +35,10 @@ export function effectsOf(campaign: Pick<Campaign, 'matrix' | 'cells' | 'among'>
       const averaged = several.map(([name]) => name).filter((name) => name !== setting);
       const noAnswer = findObstacle(pairs, changes[measure], changesOf(pairs.map(keepDecided), comparisons)[measure]);
       const isDifferent = noAnswer ? null : excludesZero(changes[measure]?.interval ?? { low: null, high: null });
-      const effect = { setting, from, to, measure, isDifferent, ...(noAnswer && { noAnswer }), changes };
+      const medians = findMedians(pairs, measure);
+      const effect = { setting, from, to, measure, isDifferent, ...(noAnswer && { noAnswer }), changes, medians };
       return {
         ...effect,
-        medians: findMedians(pairs, measure),
         delta: findMatrixDelta(pairs),
         sentence: `${nameValue(setting, to)} instead of ${from}: ${describeEffect(pairs, effect, averaged)}.`,
       };
@@ -116,11 +118,11 @@ function listCells(pairs: readonly Pair[]): Cell[] {
 
 function describeEffect(
   pairs: readonly Pair[],
-  effect: Pick<Effect, 'changes' | 'measure' | 'noAnswer' | 'isDifferent'>,
+  effect: Pick<Effect, 'changes' | 'measure' | 'medians' | 'noAnswer' | 'isDifferent'>,
   averaged: readonly string[],
 ): string {
-  const { changes, measure, noAnswer, isDifferent } = effect;
-  const whole = changes[measure];
+  const { measure, noAnswer, isDifferent } = effect;
+  const whole = findJudgedChange(effect);
   const count = (side: keyof Pair): number => pairs.flatMap((pair) => valuesOf(pair[side], 'writeOutage')).length;
   if (noAnswer === 'unended') return `not compared (${NO_LENGTH})`;
   if (noAnswer === 'undecided-round') return `no answer, because of ${nameUndecided(listCells(pairs))}`;
@@ -129,22 +131,14 @@ function describeEffect(
   const certain = `95 % CI ${formatShiftInterval(whole)}${over}`;
   if (!isDifferent) return `no change of ${nameTotal(measure)} was found (${certain})`;
   const most = findMostChanged(effect);
-  const phase = most ? `, mostly ${WHERE[most.phase]} (${formatChange(most.estimate)})` : '';
+  const phase = most ? `, mostly in the ${MEASURE_LABELS[most.phase]} (${formatChange(most.estimate)})` : '';
   return `${describeChange(measure, whole)} (${certain})${phase}`;
 }
-
-const WHERE = {
-  detection: 'in the wait for the leader key',
-  election: 'in the election',
-  promotion: 'in the promotion',
-  routing: 'in the wait for the proxy or address',
-  client: "in the clients' reconnection",
-};
 
 /** "mostly in the wait for the leader key"; empty if no phase explains the change. */
 export function describePhaseOfChange(effect: Pick<Effect, 'changes' | 'measure'>): string {
   const most = findMostChanged(effect);
-  return most ? `mostly ${WHERE[most.phase]}` : '';
+  return most ? `mostly in the ${MEASURE_LABELS[most.phase]}` : '';
 }
 
 /** The phase that changed most, if it explains at least half of the whole change. */

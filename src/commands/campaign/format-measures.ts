@@ -1,8 +1,8 @@
 import { formatDuration } from '../../core/units.js';
 import { formatOutages } from '../../verdict/measure/outage/outage-totals.js';
-import { duration, formatCount } from '../../verdict/report/format.js';
+import { duration, formatCount, PHASE_NAMES } from '../../verdict/report/format.js';
 import { excludesZero, type ConfidenceInterval } from './stats/quantile.js';
-import type { CampaignResult, Counts, Measure, Round, Statistic, Total } from './campaign.js';
+import type { CampaignResult, CellComparison, Counts, Measure, Round, Statistic, Total } from './campaign.js';
 import { formatLength } from '../../verdict/report/lower-bounds.js';
 import { findRoundEnd, isUnended } from './round.js';
 import type { Shift } from './stats/shift.js';
@@ -16,12 +16,7 @@ export const MEASURE_LABELS: Readonly<Record<Measure, string>> = {
   harmlessCut: 'longest harmless cut',
   writeOutage: 'write outage',
   downtime: 'all outages',
-  detection: 'leader key expires or is released',
-  election: 'election',
-  promotion: 'promotion',
-  routing: 'proxy or address follows',
-  client: 'clients reconnect',
-  rejoin: 'rejoin',
+  ...PHASE_NAMES,
 };
 
 /** "9.80 s longer", "120 ms shorter", "as long". */
@@ -29,6 +24,25 @@ export function formatChange(ms: number, isLowerBound = false): string {
   if (ms === 0) return 'as long';
   return `${isLowerBound ? 'at least ' : ''}${formatDuration(Math.abs(ms))} ${ms > 0 ? 'longer' : 'shorter'}`;
 }
+
+/**
+ * Gives a shift the one size that all outputs show: the difference of the medians that the reader sees. Outside the
+ * interval, that could contradict the verdict, so the estimate stays.
+ */
+export function sizeByMedians(shift: Shift, beforeMs?: number | null, afterMs?: number | null): Shift {
+  const { low, high } = shift.interval;
+  const ms = (afterMs ?? NaN) - (beforeMs ?? NaN);
+  const isTypical = !shift.hasLowerBounds && low !== null && ms >= low && ms <= (high ?? Infinity);
+  return isTypical ? { ...shift, estimate: ms } : shift;
+}
+
+/** The change of the total that a comparison has judged, at that size. */
+export function findJudgedChange({ changes, measure, medians }: Compared): Shift | undefined {
+  const shift = changes[measure];
+  return shift && sizeByMedians(shift, medians?.before?.p50Ms, medians?.after?.p50Ms);
+}
+
+export type Compared = Pick<CellComparison, 'changes' | 'measure' | 'medians'>;
 
 /** "writes were down 9.80 s longer". */
 export function describeChange(measure: Total, { estimate, hasLowerBounds }: Shift): string {

@@ -1,7 +1,7 @@
 import { firstLine } from '../../core/errors.js';
 import { formatBound } from '../../core/units.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
-import { formatList } from '../../core/words.js';
+import { formatList, sentence } from '../../core/words.js';
 import { duration, formatCount } from '../../verdict/report/format.js';
 import type { CampaignResult, Cell, Comparison, ComparisonOutcome, Effect } from './campaign.js';
 import { listClientNames, viewClientLosses, viewClientOutages } from './client-comparison.js';
@@ -31,6 +31,7 @@ import { describeFailedOutage } from './failed-outage.js';
 import { excludesZero } from './stats/quantile.js';
 import { nameUndecided } from './undecided.js';
 import { lacksCluster } from './round.js';
+import { describeNoCluster } from '../../history/no-cluster.js';
 
 /** Its cells have the reasons for which rounds are left out. */
 type Result = Omit<CampaignResult, 'headline' | 'details'>;
@@ -165,10 +166,9 @@ function describeEffects(all: readonly Effect[]): Headline {
 function describeEarlyEnd({ cells }: Result, error: string | null | undefined): string | undefined {
   const unformed = cells.find((cell) => lacksCluster({ cells: [cell] }));
   if (unformed) {
-    const which = cells.length > 1 ? ` with ${quoteCell(unformed)}` : '';
-    return unformed.rounds.at(-1)?.verdict === 'fail'
-      ? `This configuration formed no cluster${which}.`
-      : `The test cluster did not form${which}, but it may differ from yours.`;
+    const { endedEarly, verdict } = unformed.rounds.at(-1) ?? {};
+    const which = cells.length > 1 ? `with ${quoteCell(unformed)}, ` : '';
+    return sentence(which + describeNoCluster(endedEarly === 'no-route', verdict === 'fail'));
   }
   const rounds = cells.flatMap((cell) => cell.rounds);
   if (rounds.length === 0 || rounds.some(({ endedEarly }) => !endedEarly)) return undefined;

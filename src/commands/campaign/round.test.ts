@@ -28,7 +28,10 @@ describe('what a campaign keeps of a run', () => {
   });
 
   it.each([
-    [{ noCluster: { primaries: [], problems: [] } }, { leftOut: 'no cluster formed', endedEarly: 'no-cluster' }],
+    [
+      { noCluster: { primaries: [], problems: [] } },
+      { leftOut: 'there was no working cluster', endedEarly: 'no-cluster' },
+    ],
     [
       { harness: { ...result.harness, suspensions: [{ fromMs: 0, toMs: 20_000 }] } },
       { leftOut: 'patroni-chaos was suspended for 20.0 s' },

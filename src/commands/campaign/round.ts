@@ -17,7 +17,8 @@ import { findClientEnd, findRouteEnd, findReadEnd } from '../../verdict/explain/
 import { isExplainedByMachine } from '../../verdict/checks/turning-doubts.js';
 import { describeSuspensions } from '../../verdict/measure/harness/suspensions.js';
 import { findEndlessWait, findLoadWorstCase } from '../../verdict/explain/load-outages.js';
-import { showNodesIn } from '../../core/node-names.js';
+import { showNode, showNodesIn } from '../../core/node-names.js';
+import { hasFormed } from '../../history/no-cluster.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
@@ -31,7 +32,7 @@ export function leftOutBecause(
 ): string | null {
   const { verdict, cause, checks, timings, crashes } = result;
   if (crashes) return 'the judge crashed';
-  if (result.noCluster) return 'no cluster formed';
+  if (result.noCluster) return 'there was no working cluster';
   if (result.harness.suspensions) return describeSuspensions(result.harness.suspensions);
   const doubts = checks.filter(isDoubt);
   // A note on the harness's own connections still means that a part of the outage may be the harness's.
@@ -114,7 +115,7 @@ export function roundOf(
   rest: Pick<Round, 'stack' | 'directory' | 'loopOffsetMs' | 'sinceLoopMs'>,
   failure: ChaosError | null = null,
 ): Round {
-  const { timings, leader } = result;
+  const { timings, leader, nodeNames: names } = result;
   const [worstCase, endlessWait] = [findLoadWorstCase(result), findEndlessWait(result)];
   const phases = Object.entries(timings.phases).map(([name, { measuredMs, predictedMinMs, predictedMaxMs }]) => [
     name,
@@ -127,7 +128,7 @@ export function roundOf(
     startedAt: result.startedAt,
     durationMs: result.durationMs,
     verdict: result.verdict,
-    cause: result.cause && showNodesIn(result.cause, result.nodeNames),
+    cause: result.cause && showNodesIn(result.cause, names),
     ...keepEarlyEnd(result, failure),
     ...keepAdvice(result),
     ...assessRun(result, failure),
@@ -140,7 +141,10 @@ export function roundOf(
     failovers: result.failovers.length,
     ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),
     ...(timings.loweredWritesPerSecond !== undefined && { loweredWritesPerSecond: timings.loweredWritesPerSecond }),
-    leader: { before: leader.before, after: leader.after },
+    leader: {
+      before: leader.before && showNode(leader.before, names),
+      after: leader.after && showNode(leader.after, names),
+    },
     writeOutageMs: timings.writeOutageMs,
     ...keepEnd(findRouteEnd(result)),
     writeOutages: timings.writeOutages,
@@ -169,13 +173,13 @@ function keepEarlyEnd(
   { noCluster, faults, steps = [] }: RunResult,
   failure: ChaosError | null,
 ): Pick<Round, 'endedEarly'> {
-  if (noCluster) return { endedEarly: 'no-cluster' };
+  if (noCluster) return { endedEarly: hasFormed(noCluster) ? 'no-route' : 'no-cluster' };
   return failure && faults.length + steps.length === 0 ? { endedEarly: 'before-fault' } : {};
 }
 
-/** Whether the campaign has stopped because its configuration forms no cluster. More rounds would form none either. */
+/** Whether the campaign has stopped because its configuration forms no working cluster. More rounds would form none either. */
 export function lacksCluster({ cells }: Pick<Campaign, 'cells'>): boolean {
-  return cells.some(({ rounds }) => rounds.at(-1)?.endedEarly === 'no-cluster');
+  return cells.some(({ rounds }) => ['no-cluster', 'no-route'].includes(rounds.at(-1)?.endedEarly ?? ''));
 }
 
 function keepAdvice({ verdict, causes = [], questions, notTested, accepted }: RunResult): Pick<Round, 'advice'> {

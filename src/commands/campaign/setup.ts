@@ -15,6 +15,7 @@ export function summarizeSetup({ scenario: { stack }, topology }: Pick<PlannedCe
     .filter(({ routine }) => !routine)
     .toSorted((a, b) => Number(isHarmless(a)) - Number(isHarmless(b)));
   return {
+    ...(stack.scope !== undefined && { scope: stack.scope }),
     nodes: membersAt(topology.services).length,
     ...(dcs && { dcs: { title: dcs.model.title, members: dcs.members } }),
     router: topology.routes[route]?.router ?? route,

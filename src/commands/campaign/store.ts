@@ -81,9 +81,10 @@ export class CampaignStore {
   /** Leaves campaign.json as it is. */
   async writeReports(result: CampaignResult): Promise<void> {
     const page = campaignPage(result, await this.scenarioArgument(result), shownPath(this.path));
+    // The page links only to files that exist.
+    await writeWhole(this.file('rounds.csv'), formatRoundsCsv([asCounted(result)]));
     await writeLinkedPage(this.file('report.html'), toHtml(page));
     await writeWhole(this.file('report.md'), toMarkdown(page));
-    await writeWhole(this.file('rounds.csv'), formatRoundsCsv([asCounted(result)]));
   }
 }
 

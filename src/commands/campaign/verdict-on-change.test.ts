@@ -233,8 +233,6 @@ it('the chart and the table have the same names and figures, also if writes went
     roundByHand(index + 1, ms, { phases: { detection: phase(4000), routing: phase([4200, 3000, 5500][index] ?? 0) } }),
   );
   const page = campaignPage(analyse(campaignByHand([cellByHand(rounds)])));
-  expect(toHtml(page)).toMatch(/is released 1\.50 s.*address follows 4\.20 s/s);
-  expect(toMarkdown(page)).toMatch(
-    /is released \| 3 \| 800 ms \| 1\.50 s.*address follows \| 3 \| 3\.00 s \| 4\.20 s/s,
-  );
+  expect(toHtml(page)).toMatch(/leader key 1\.50 s.*proxy or VIP 4\.20 s/s);
+  expect(toMarkdown(page)).toMatch(/leader key \| 3 \| 800 ms \| 1\.50 s.*proxy or VIP \| 3 \| 3\.00 s \| 4\.20 s/s);
 });

@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { replayCommand } from '../../cli/run/replay.js';
@@ -10,4 +11,11 @@ it('the example report can be replayed, and its reads outlast the leader', async
   // Until a release renews the example, its pass as a whole may be retracted.
   expect(new Set(checks.map(({ verdict }) => verdict))).toEqual(new Set(['pass']));
   expect(timings.readOutage).toBeNull();
+});
+
+it('the example report has no dead link', () => {
+  const folder = join(packageRoot(), 'reports', 'example');
+  const links = [...readFileSync(join(folder, 'report.html'), 'utf8').matchAll(/<a href="([^"#]+)/g)];
+  expect(links.length).toBeGreaterThan(0);
+  expect(links.map(([, path = '']) => path).filter((path) => !existsSync(join(folder, path)))).toEqual([]);
 });

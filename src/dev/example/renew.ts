@@ -23,9 +23,13 @@ if (executablePath === undefined) throw new Error('The picture needs Chromium. I
 async function runExample(folder: string): Promise<void> {
   await execa('node', [MAIN, 'samples'], { cwd: folder });
   await execa('node', [MAIN, ...QUESTION], { cwd: join(folder, 'samples'), stdio: 'inherit' });
+  const run = join(folder, 'samples/reports/leader-kill/latest');
+  // A page links to the logs that are beside it when it is written.
+  rmSync(join(run, 'logs'), { recursive: true });
+  await execa('node', [MAIN, 'report', 'reports/leader-kill/latest'], { cwd: join(folder, 'samples') });
   rmSync(EXAMPLE, { recursive: true, force: true });
   mkdirSync(EXAMPLE, { recursive: true });
-  for (const file of FILES) copyFileSync(join(folder, 'samples/reports/leader-kill/latest', file), join(EXAMPLE, file));
+  for (const file of FILES) copyFileSync(join(run, file), join(EXAMPLE, file));
 }
 
 /** The picture ends below the section that shows where the time went. */

@@ -40,6 +40,7 @@ const mapEvents = (change: (event: HistoryEvent) => HistoryEvent) => (events: Hi
 /** The rows of the first cause's state, by what they are about. */
 const readState = ({ causes }: ReturnType<typeof replay>) =>
   Object.fromEntries(causes?.[0]?.state?.rows.map(({ of, text }) => [of, text]) ?? []);
+const findStateMs = ({ causes, decisions }: ReturnType<typeof replay>) => decisions.faultMs + causes[0].state.afterMs;
 const listTimers = ({ causes }: ReturnType<typeof replay>) =>
   causes?.[0]?.timeSpent?.flatMap(({ timer }) => timer ?? []);
 const listChanges = ({ causes = [] }: ReturnType<typeof replay>) =>
@@ -54,7 +55,7 @@ describe('a failed run', () => {
     ['causes/no-candidate', {}, 'patroni2', /not allowed to promote/, /may become the leader/],
     ['causes/postgres-stopped-by-hand', {}, 'patroni2', /^refuses connections/, /`primary_start_timeout`/],
     ['causes/restart-without-downtime', {}, 'patroni2', /^refuses connections/, /^A restart .* does not switch over/],
-    ['causes/hba-differs-on-new-leader', {}, 'clients', /^379 of 380 .*pg_hba.conf rejects/, /^Let pg_hba[^.]*\. See/],
+    ['causes/hba-differs-on-new-leader', {}, 'clients', /^12 of 22 .*pg_hba.conf rejects/, /^Let pg_hba[^.]*\. See/],
     ['causes/strict-loses-standby', {}, 'patroni2', /completes no commit/, /`synchronous_mode_strict`/],
     ['causes/check-port-blocked', {}, 'haproxy', /patroni2: DOWN L4TOUT/, /REST API it cannot reach/],
     [
@@ -231,7 +232,7 @@ describe('a failed run', () => {
   it('names the missed limit before the state at that moment', () => {
     const { kept, ...result } = replay('causes/check-port-blocked');
     const summary = renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
-    expect(summary).toMatch(/limit is\s3 s\.[^]*\nAt 3\.00 s +leader key +patroni2/);
+    expect(summary).toMatch(/limit is\s3 s\.[^]*\nAt 5\.68 s +leader key +patroni2/);
     expect(summary).not.toMatch(/^Cause/m);
   });
 
@@ -479,7 +480,7 @@ describe('the cause of a miss', () => {
     ['replay-hangs-remote-apply', 10, 'sync key', /patroni2, which has stopped replaying WAL .*remote_apply/],
   ] as const)('has the state when the limit passed, in %s', ([name, limitS, row, text]) => {
     const result = replay(`causes/${name}`, { expect: { writeOutage: `< ${limitS}s` } });
-    expect(result.causes?.[0]?.state?.afterMs).toBe(limitS * 1000);
+    expect(findStateMs(result) - result.outages[0].fromMs).toBeCloseTo(limitS * 1000, -1);
     expect(result.causes?.[0]).not.toHaveProperty('isOfTimers');
     expect(readState(result)[row]).toMatch(text);
   });
@@ -502,9 +503,9 @@ describe('the cause of a miss', () => {
   });
 
   it('is never seen after the heal', () => {
-    const { causes, outages, kept } = replay('causes/no-candidate-healed-early', { expect: { writeOutage: '< 32s' } });
-    const healMs = kept.find((one) => one.kind === 'fault' && one.stage === 'healing')?.t;
-    expect(outages[0].fromMs + causes[0].state.afterMs).toBeLessThan(healMs);
+    const result = replay('causes/no-candidate-healed-early', { expect: { writeOutage: '< 32s' } });
+    const healMs = result.kept.find((one) => one.kind === 'fault' && one.stage === 'healing')?.t;
+    expect(findStateMs(result)).toBeLessThan(healMs);
   });
 
   it('concerns the change of the leader, and not an outage that met its limit', () => {

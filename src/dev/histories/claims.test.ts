@@ -48,9 +48,9 @@ const OBSERVERS = {
 
 /** Each clause of the prose and each verdict, but for those that say unknown. Another observer may give other times. */
 function claimsOf(result: RunResult): string[] {
-  const { headline, details = '', timings, checks, rejoin, act, leader } = result;
+  const { headline, details = '', checks, rejoin, act, leader } = result;
   // The rest of a heading only picks from the checks, which are compared as data.
-  const clauses = [tellWrites(result)?.sentence ?? headline, details, timings.dominant?.sentence ?? '', act ?? '']
+  const clauses = [tellWrites(result)?.sentence ?? headline, details, act ?? '']
     .flatMap((text) =>
       text
         .replace(/\b\d[\d.]*( m?s\b)?/g, 'N')
@@ -120,7 +120,6 @@ it('a stop that ended in a kill has the bounds of an expired key', () => {
   const { verdict, timings } = judged('stop-times-out');
   expect(verdict).toBe('pass');
   expect(timings.phases.detection).toMatchObject({ predictedMinMs: 18_500, predictedMaxMs: 20_500 });
-  expect(timings.dominant?.sentence).toContain('a kill after 8.30 s');
 });
 
 it('a nostream node has rejoined once it replays new WAL from the archive', () => {
@@ -141,12 +140,6 @@ it('empty data directories everywhere are the cause, and all writes are lost', (
     finding: expect.stringContaining('every data directory is empty') as string,
   });
   expect(formatReadOutage(result)).toBe('> 34.5 s');
-});
-
-it('an orderly shutdown is timed by its log, apart from the wait for the key', () => {
-  expect(judged('package-update-restarts-patroni').timings.dominant?.sentence).toMatch(
-    /shutdown took 453 ms.* 777 ms later/,
-  );
 });
 
 describe('a pg_rewind', () => {

@@ -11,6 +11,7 @@ import { parseResult } from '../../verdict/report/run-index/parse.js';
 import { RELEASES, storedJson, storedPath } from './releases.js';
 import { findLoadWorstCase, listWriteOutages } from '../../verdict/explain/load-outages.js';
 import type { StoredResult } from '../../verdict/report/upgrade-result.js';
+import { isFilterRemark } from '../../scenario/file/upgrade.js';
 
 /** The stored files with that name, as a release and a path in its folder. */
 function findStored(name: string): [release: string, file: string][] {
@@ -34,8 +35,16 @@ async function openHistory(release: string, file: string) {
   return { text, events: await readHistory(join(folder, 'history.ndjson')) };
 }
 
+/** The assumption about HAProxy's release now stands among the differences. */
+function moveRemark(stored: StoredResult): object {
+  const { notTested, changes = [], ...rest } = stored;
+  const remark = notTested?.find(isFilterRemark);
+  if (!remark || notTested?.length !== 1) return stored;
+  return { ...rest, changes: [...changes, { at: remark.at?.[0], why: remark.detail }] };
+}
+
 it.each(findStored('run.json'))('the result %s/%s keeps every value', (release, file) => {
-  expect(openResult(release, file)).toMatchObject(storedJson(release, file) as object);
+  expect(openResult(release, file)).toMatchObject(moveRemark(storedJson(release, file) as StoredResult));
 });
 
 // Later results have these figures only in `outages`.

@@ -103,6 +103,8 @@ function mistakesOf(files: Files): Mistake[] {
   return mistakes;
 }
 
+const REFUSED_LOGIN = /Peer authentication failed|pg_hba\.conf/;
+
 function isWhole(moment: FailureCase | undefined): boolean {
   return moment !== undefined && !moment.dead && !moment.isDcsLost;
 }
@@ -118,6 +120,8 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
   const certain = breaks.filter(({ flaw }) => !flaw.mayWork && !(flaw.isScriptable && files.isPathUntested));
   const isFatal = certain.some(({ moment }) => isOfFailover(moment));
   const isOfDcs = !isFatal && moments.every(({ dead }) => dead?.host.startsWith('dcs'));
+  const isRefused = whole.length > 0 && isRefusal && setting?.of === 'line';
+  const ofRefusal = isRefused ? new RegExp(`programs.${setting.program}`) : undefined;
   const places = formatList(flaws.flatMap((one) => (one.setting && files.placeOf(one.setting)) ?? []).toSorted());
   return {
     title: effect?.title ?? `${SUBJECTS[rule]} ${failure.predicate}`,
@@ -140,8 +144,7 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
             ),
           ),
     sign: isRefusal ? 'program-refuses' : 'no-way-in',
-    logged:
-      whole.length > 0 && isRefusal && setting?.of === 'line' ? new RegExp(`programs.${setting.program}`) : undefined,
+    logged: rule === 'hba-application' ? REFUSED_LOGIN : ofRefusal,
     deadRoutes: mergeDeadRoutes(whole.map((one) => findDeadRoutes(files, one))),
     rulesOut: isFatal && assumption === undefined ? 'rto' : undefined,
     fix: flaws.map(({ remedy }) => toFix(remedy)).reduce(bothFixes),

@@ -13,6 +13,7 @@ import { isRuledOutIn, showsIn, wouldFail } from '../weigh/failure.js';
 import { askAboutForecast } from './ask.js';
 import { listBlamedLines } from './blamed-lines.js';
 import { describeFix } from './describe-fix.js';
+import { locksOut } from './list-untested.js';
 import type { Question } from './question.js';
 
 /** Returns the warnings that decide the question, or that can explain a harm of its failure. */
@@ -24,7 +25,9 @@ export function listFileWarnings(question: Question): FileWarning[] {
     const symptoms = (warning.symptoms ?? [])
       .filter((symptom) => showsIn(failure, symptom))
       .map(({ when: _when, unless: _unless, isExpected: _isExpected, ...seen }) => seen);
-    if (!rulesOut && symptoms.length === 0) return [];
+    // Only its own error shows that a lock-out has hit the test's load too.
+    const isQuotable = logged !== undefined && sign !== undefined && locksOut(warning, question);
+    if (!rulesOut && symptoms.length === 0 && !isQuotable) return [];
     const withoutRuling = { ...warning, rulesOut: undefined };
     const isForecast = !restsOn && asked.includes('rto') && wouldFail(withoutRuling, 'rto', standard, [failure]);
     const isLikelyMiss =

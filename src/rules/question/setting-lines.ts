@@ -4,6 +4,7 @@ import { patroniSettingOf } from '../../cluster/components/patroni/dynamic-setti
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { scalarText } from '../../cluster/components/patroni/values.js';
 import { settingNamed } from '../../cluster/components/settings-table.js';
+import { findReplacedValue } from '../../cluster/topology/changes.js';
 import type { Setting } from '../../cluster/source/edit.js';
 import type { Input } from '../../deployment/input/input.js';
 import { listLines } from '../../deployment/input/list-lines.js';
@@ -70,8 +71,9 @@ function listOwnLines(input: Input, { name, program }: LoggedSetting): string[] 
   const chosen =
     program === 'patroni' ? ((row && stack.settings[row]) ?? stack.patroni?.[name]) : stack.postgresql?.[name];
   // An option such as --set overrules the files, and so does a DCS that has another value.
+  const isReplaced = chosen !== undefined && findReplacedValue(stack.changes, name)?.runsAs === chosen;
   const isInForce = (value: unknown): boolean =>
-    value !== undefined && (chosen === undefined || scalarText(chosen) === scalarText(value));
+    value !== undefined && (chosen === undefined || isReplaced || scalarText(chosen) === scalarText(value));
   const { patroni, nodes } = imported.deployment;
   const dynamic: Setting[] = isInForce(valueAt(patroni.dynamic?.values, path)) ? [{ of: 'dynamic', path }] : [];
   const below = ['bootstrap', 'dcs', ...path];

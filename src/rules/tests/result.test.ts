@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { findForegone } from '../../verdict/report/result/before-run.js';
 import { parse, stringify } from 'yaml';
 import { describeForegone } from '../../cli/run/foregone.js';
+import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { resolveChoices } from '../../commands/request/choices.js';
 import type { ClusterProblem } from '../../history/no-cluster.js';
 import { commandsOf } from '../../run/output/reproduce.js';
@@ -105,6 +106,12 @@ describe('the nodes', () => {
     expect(screen).not.toMatch(/patroni\d/);
     expect(result).toMatchObject({ leader: { after: 'patroni2' }, nodeNames: { patroni2: 'db2' } });
     expect(renderMarkdown(result, FLAWLESS)).toContain('db1 is patroni1, db2 is patroni2');
+  });
+
+  it("belong to a cluster with the user's scope, if a test cluster can have it", async () => {
+    const resolveScope = async (scope: string) =>
+      (await resolveStack((await prepare(write(replace(/^scope: .*/gm, `scope: ${scope}`)))).stack)).topology.scope;
+    expect([await resolveScope('billing'), await resolveScope(`"it's/main"`)]).toEqual(['billing', undefined]);
   });
 
   it('are renamed once where the names of the user are like ours', async () => {
@@ -606,4 +613,29 @@ describe("the lines of a run's timers", () => {
     const lines = await readLines({ set: ['haproxy_downinter=1s'] });
     expect([lines('HAProxy downinter'), lines('HAProxy fastinter')?.length]).toEqual([undefined, 1]);
   });
+});
+
+it('keeps the lines of a timer that Patroni replaces', async () => {
+  const { filesSay } = await prepare(write(replace(/ttl: \d+/g, 'ttl: 2')));
+  expect(filesSay?.settingLines?.['ttl']).toHaveLength(3);
+});
+
+it('blames pg_hba for a login through the socket that it has refused, in a cluster that formed', async () => {
+  const folder = write(replace(/- local all all \w+/g, '- local all all peer'));
+  const pooler =
+    '[databases]\n* = host=/var/run/postgresql port=5432\n[pgbouncer]\nlisten_addr = *\nauth_file = /etc/u\n';
+  writeFileSync(join(folder, 'pgbouncer.ini'), pooler);
+  const proxy = join(folder, 'haproxy.cfg');
+  writeFileSync(proxy, readFileSync(proxy, 'utf8').replaceAll(':5432', ':6432'));
+  const scenario = await prepare(folder);
+  const judgeStart = (text: string): RunResult => {
+    const aborted = { id: 1, t: 9000, unc: 0, src: 'runner', code: 'NO_CLUSTER', message: '' };
+    const noCluster = { primaries: [], problems: [{ node: 'patroni1', sign: 'no-way-in' as const, text }] };
+    return judge(scenario, [{ ...aborted, kind: 'aborted', reason: 'error', noCluster }]);
+  };
+  const refused = judgeStart('Peer authentication failed for user "app"');
+  expect(refused.headline).toContain('cluster formed');
+  expect(listMistakes(refused)).toMatchObject([{ rule: 'hba-application' }]);
+  expect(listFixes(refused)).toHaveLength(1);
+  expect(listMistakes(judgeStart('connect ECONNREFUSED'))).toEqual([]);
 });

@@ -16,7 +16,11 @@ export async function findRound(directory: string): Promise<Parent | undefined> 
   const name = cell === undefined ? '' : await readCellName(join(campaign, 'campaign.json'), Number(cell));
   return {
     place: `round ${Number(round)}${name && ` with ${name}`}${repeat === undefined ? '' : `, repeat ${repeat}`}`,
-    link: { text: 'All rounds of this campaign', href: `${cell === undefined ? '' : '../'}../../report.html` },
+    link: {
+      text: 'All rounds of this campaign',
+      href: `${cell === undefined ? '' : '../'}../../report.html`,
+      anchor: 'rounds',
+    },
   };
 }
 

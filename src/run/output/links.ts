@@ -31,7 +31,7 @@ export async function unlinkRemovedRounds(folder: string, levels = LEVELS): Prom
 /** The start of a page, with the link to its index if it has one. */
 const TOP = /<body><main>\n(?:<nav>.*<\/nav>\n)?/;
 
-/** Gives the page of a run a link to the index in `folder`. `path` leads from there to the run. */
+/** Gives the page of a run or a campaign a link to the index in `folder`. `path` leads from there to the run. */
 export async function linkToIndex(folder: string, path: string): Promise<void> {
   // The index of another folder is not published with this run.
   if (path === '' || path.startsWith('..')) return;

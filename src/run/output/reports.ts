@@ -78,7 +78,7 @@ export async function writeIndex(folder: string, found: readonly Found[]): Promi
   const results = found.flatMap((one) => ('result' in one ? one.result : []));
   const page = indexPage(found, stampVersion(packageVersion(), results));
   await writeIndexFiles(folder, { html: toHtml(page), markdown: toMarkdown(page) });
-  for (const one of found) if ('result' in one && one.hasReport) await linkToIndex(folder, one.path);
+  for (const one of found) if ('hasReport' in one && one.hasReport) await linkToIndex(folder, one.path);
 }
 
 /** The files that the HTML report can link to. */

@@ -5,7 +5,13 @@ import type { StackSettings } from '../../cluster/components/settings.js';
 import { ChaosError, EnvironmentError, ExitCode } from '../../core/errors.js';
 import { sleep } from '../../core/wait.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
-import { describeProblems, type ClusterProblem, type NoCluster } from '../../history/no-cluster.js';
+import {
+  describeNoCluster,
+  describeProblems,
+  hasFormed,
+  type ClusterProblem,
+  type NoCluster,
+} from '../../history/no-cluster.js';
 import { layoutSchema, type Layout } from '../../cluster/topology/layout.js';
 import { explainLog, withoutRewindChecks } from '../../cluster/topology/twin/log-causes.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
@@ -20,10 +26,7 @@ export class NoClusterError extends ChaosError {
     readonly noCluster: NoCluster,
     isCertain = true,
   ) {
-    const what = isCertain
-      ? 'this configuration forms no working cluster'
-      : 'the test cluster did not form, but it may differ from yours';
-    super(`${what}: ${describeProblems(noCluster.problems)}`, {
+    super(`${describeNoCluster(hasFormed(noCluster), isCertain)}: ${describeProblems(noCluster.problems)}`, {
       code: 'NO_CLUSTER',
       exitCode: isCertain ? ExitCode.violated : ExitCode.inconclusive,
     });

@@ -1,4 +1,4 @@
-import { formatDuration, plural } from '../../core/units.js';
+import { plural } from '../../core/units.js';
 import type { Comparison } from '../../core/comparison.js';
 import type { Analysis } from '../measure/analysis.js';
 import { endedUnread } from '../measure/events/facts.js';
@@ -182,10 +182,4 @@ export const OPERATOR_LABELS: Readonly<Record<Comparison['operator'], string>> =
 export function describeShortfall({ operator, value }: Comparison, { count, noun }: Counted): string | null {
   if (count > 0 && (count > value || operator === '<')) return null;
   return `the scenario expects ${OPERATOR_LABELS[operator]} ${plural(value, noun)}, but the run had ${count === 0 ? 'none' : count}`;
-}
-
-/** "at 22.5 s", or "between 20.1 s and 22.5 s". */
-export function formatWhen(fromMs: number, toMs: number): string {
-  const [from, to] = [formatDuration(fromMs), formatDuration(toMs)];
-  return from === to ? `at ${from}` : `between ${from} and ${to}`;
 }

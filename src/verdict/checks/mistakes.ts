@@ -5,9 +5,13 @@ import type { Analysis } from '../measure/analysis.js';
 import { findEndlessOutage, spansHeal } from '../measure/outage/endless.js';
 import { lacksRewindAtWorst } from '../measure/outage/standby-rewind.js';
 import { isDueToRecovery, recoveryWorkOf } from '../measure/rejoin/recovery-work.js';
+import { hits } from '../measure/events/injections.js';
 
 /** The rule about a unit that restarts a killed Patroni late, or never. */
 export const LATE_RESTART = 'unit-no-restart';
+
+/** Patroni's reason for demoting a leader that could not renew its key (patroni/ha.py). */
+const LACKS_DCS = /DCS is not accessible|failed to update leader lock/;
 
 /** What a run saw of one harm. A field that is absent is not known, and rules out no mistake. */
 export interface SeenHarm {
@@ -83,8 +87,24 @@ export function findMistakeBehind(check: string, harm: HarmKind, analysis: Analy
     ({ rule, symptoms }) => rule === LATE_RESTART && symptoms.some((one) => one.harm === harm),
   );
   if (ofUnit && harm === 'outage') return ofUnit;
+  const ofDemotion = harm === 'outage' ? findDemotionSuspect(analysis) : undefined;
+  if (ofDemotion) return ofDemotion;
   const isOfTimers = harm === 'outage' && !hasLasted(analysis) && !lacksRewindAtWorst(analysis);
   return isOfTimers ? undefined : findSuspect(check, harm, analysis);
+}
+
+/** Returns the mistake that can demote a healthy leader in this failure, if the leader has demoted itself. */
+export function findDemotionSuspect(analysis: Analysis): FileWarning | undefined {
+  const { facts, scenario, leadership, injections } = analysis;
+  // A leader that the fault has cut off for long has to give way, whatever its settings.
+  const wasReplaced = leadership.change !== null && injections.some((one) => hits(one, leadership.before ?? ''));
+  // The end of a brief stall is part of the failure, and leaves the outage its length.
+  if (wasReplaced || analysis.routeOutages[0].records.some(({ end }) => end)) return undefined;
+  const hasDemoted = facts.logs.some(
+    ({ node, tag, line, t }) =>
+      node === leadership.before && tag === 'demoting' && LACKS_DCS.test(line) && t >= (facts.firstFaultMs ?? Infinity),
+  );
+  return hasDemoted ? listSuspects({ kind: 'failover' }, scenario.filesSay?.warnings ?? [])[0] : undefined;
 }
 
 /** Returns the surest mistake that can have failed a check of this run. */
@@ -92,6 +112,8 @@ export function findSuspect(check: string, kind: HarmKind, analysis: Analysis): 
   const { warnings = [] } = analysis.scenario.filesSay ?? {};
   if (warnings.length === 0) return undefined;
   if (kind === 'outage' && lacksRewindAtWorst(analysis)) return warnings.find(({ rule }) => rule === 'no-rewind');
+  const lockOut = kind === 'no-cluster' ? findLockOut(warnings, analysis) : undefined;
+  if (lockOut) return lockOut;
   const lastsUntilHeal = kind === 'outage' ? hasLasted(analysis) : undefined;
   const { facts, outage } = analysis;
   const isOfRecovery = isDueToRecovery(recoveryWorkOf(facts), outage.worst ? durationOf(outage.worst) : 0);
@@ -100,6 +122,16 @@ export function findSuspect(check: string, kind: HarmKind, analysis: Analysis): 
   // A mistake that keeps a node out need not leave a line of its own in the log.
   const silent = kind === 'stuck' ? warnings.filter(({ logged }) => !logged) : [];
   return told[0] ?? listSuspects(harm, silent)[0];
+}
+
+/** A mistake without symptoms counts where the load got the very error that it predicts. */
+function findLockOut(warnings: readonly FileWarning[], { facts }: Analysis): FileWarning | undefined {
+  const { problems = [] } = facts.aborted?.noCluster ?? {};
+  return warnings.find(
+    ({ symptoms, sign, logged }) =>
+      symptoms.length === 0 &&
+      problems.some((one) => one.sign === sign && fitsEvidence({ logged }, { logLine: one.text })),
+  );
 }
 
 /** Whether writes did not come back by themselves, although the cluster had time to act. */

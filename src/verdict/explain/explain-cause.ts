@@ -80,7 +80,7 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
 }
 
 /** Whether reads were down mostly while writes worked. Otherwise one state tells of both. */
-function hasOwnReadOutage({ readOutage: { main }, outage }: Analysis): boolean {
+export function hasOwnReadOutage({ readOutage: { main }, outage }: Analysis): boolean {
   return main !== null && 2 * outage.all.reduce((ms, one) => ms + overlapMs(one, main), 0) < durationOf(main);
 }
 
@@ -89,7 +89,7 @@ function describeShown({ timeSpent, state }: Shown = {}): string[] {
   const rows = state?.rows.map(({ of, text }) => `${of}: ${text}.`);
   return [
     ...(times ? [`Where the time went: ${times.join('; ')}.`] : []),
-    ...(state && rows ? [`At ${formatDuration(state.afterMs)}, ${rows.join(' ')}`] : []),
+    ...(state && rows && !state.isAside ? [`At ${formatDuration(state.afterMs)}, ${rows.join(' ')}`] : []),
   ];
 }
 

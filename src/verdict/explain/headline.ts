@@ -44,6 +44,7 @@ import { longest } from '../../core/interval.js';
 import type { Check, Verdict } from '../checks/result.js';
 import { describeBriefHeal, findOutageEnd } from '../measure/outage/endless.js';
 import { describeTrouble, wasSuspended } from './heading/trouble.js';
+import { describeNoCluster, hasFormed } from '../../history/no-cluster.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -86,10 +87,9 @@ export function summarizeRun(analysis: Analysis, verdict: Verdict, checks: reado
         ? 'This machine cannot sustain the load of the scenario: no fault was injected.'
         : 'This machine could not keep up: the run was aborted during its faults.',
     );
-  if (facts.aborted?.noCluster && verdict === 'inconclusive')
-    return summarize('The test cluster did not form, but it may differ from yours.');
-  if (neverBegan(facts))
-    return summarize(facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.');
+  if (facts.aborted?.noCluster)
+    return summarize(sentence(describeNoCluster(hasFormed(facts.aborted.noCluster), verdict !== 'inconclusive')));
+  if (neverBegan(facts)) return summarize('The run never began.');
   const [headline, details] = describeResult(analysis, verdict, checks);
   if (trouble !== undefined) details.unshift(trouble);
   const texts = details.map((one) => (typeof one === 'string' ? one : one.usual));
@@ -133,6 +133,8 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
   // Without a loss it warns of other failures, as "Not tested" does.
   const isUntested =
     analysis.ledger.lost.length === 0 && analysis.scenario.filesSay?.untested?.some(({ risk }) => risk);
+  const isBadlyStale = (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS;
+  const staleReads = isBadlyStale ? `${describeStaleReads(analysis.staleReads)}.` : '';
   const happened = [
     verdict === 'pass' ? { usual: describeLongerHold(analysis) } : describeLongerHold(analysis),
     describeBriefHeal(analysis),
@@ -151,7 +153,8 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     !held && hung,
     { usual: describeReadOutage(analysis) },
     describeOtherRoutes(analysis),
-    (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',
+    // The row of that check has it.
+    findCheck(checks, 'stale-reads')?.verdict === 'fail' ? { usual: staleReads } : staleReads,
     describeClientLosses(analysis),
     { usual: describeUncheckedData(analysis.clients) },
     describeCancelled(analysis.cancelled),

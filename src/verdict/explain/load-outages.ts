@@ -2,6 +2,7 @@ import type { Interval } from '../../core/interval.js';
 import { findWorstCase, type WorstCase } from '../measure/outage/summaries.js';
 import { listRecords } from './outage-end.js';
 import type { RunResult } from './run-result.js';
+import { formatDuration } from '../../core/units.js';
 
 type Measured = Pick<RunResult, 'outages' | 'route' | 'routes'>;
 
@@ -21,4 +22,19 @@ export function listWriteOutages(result: Measured & Pick<RunResult, 'timings'>):
   const parts = listRecords(result, 'route').flatMap(({ fromMs, toMs, parts: own }) => own ?? { fromMs, toMs });
   const others = parts.filter(({ fromMs }) => fromMs !== main?.fromMs).sort((a, b) => a.fromMs - b.fromMs);
   return main ? [main, ...others] : others;
+}
+
+/** "at worst 29.2 s", for every place that shows a measurement beside the worst case that was judged. */
+export function formatWorstCase(worstMs: number | 'endless'): string {
+  return `at worst ${worstMs === 'endless' ? 'without end' : formatDuration(worstMs)}`;
+}
+
+/** What every output adds to a worst case, since no run has measured it. */
+export const CALCULATED = 'calculated from the timers';
+
+/** The load's worst case in words; undefined if it reads as the measurement does. */
+export function describeLoadWorstCase(result: Measured, measuredMs: number): string | undefined {
+  if (findEndlessWait(result)) return formatWorstCase('endless');
+  const { outageMs = measuredMs } = findLoadWorstCase(result) ?? {};
+  return formatDuration(outageMs) === formatDuration(measuredMs) ? undefined : formatWorstCase(outageMs);
 }

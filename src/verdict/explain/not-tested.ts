@@ -45,7 +45,7 @@ function describeHeardDeath({ facts, injections }: Analysis): string | undefined
     PROXY_NAMES.some((role) => facts.start?.nodes.some((node) => node.name === name && node.role === role));
   const wasHeard = (one: Injection): boolean =>
     one.step !== null && one.effective !== null && silencesStandby(one.step) && !isSilenced(one) && !isProxy(one.node);
-  return injections.some(wasHeard) ? 'A silent dead host. This one closed its connections as it died.' : undefined;
+  return injections.some(wasHeard) ? 'A power failure, in which the host does not close its connections.' : undefined;
 }
 
 /** A cut of a user's own host leaves its way to this machine open. */
@@ -53,14 +53,14 @@ function describeSparedClients({ facts, leadership: { causedBy } }: Analysis): s
   if (!facts.config || !causedBy?.step || causedBy.effective?.isSilent) return undefined;
   const isCut = traitsOf(causedBy.step).failureMode(facts.config.patroni) === 'isolated';
   if (!isCut || !(routerModelOf(facts.config).isDirect ?? ownProxyOf(facts, causedBy))) return undefined;
-  return 'Clients that are cut off too, and hang. Ours reached the old leader.';
+  return 'A partition that also cuts the clients off from the old leader.';
 }
 
 /** The load could only recover because it gives up as we recommend. */
 function describeOwnTimeouts({ facts, injections }: Analysis): string | undefined {
   const { connectTimeoutMs = 0, writeTimeoutMs } = routeOf(facts.config);
   if (writeTimeoutMs === undefined || !injections.some(isSilenced)) return undefined;
-  return `Clients without timeouts, which hang. Ours: connect ${formatBound(connectTimeoutMs)}, write ${formatBound(writeTimeoutMs)}.`;
+  return `Clients without timeouts of ${formatBound(connectTimeoutMs)} to connect and ${formatBound(writeTimeoutMs)} for a write.`;
 }
 
 /** The published ports of a stopped container refuse at once. */
@@ -73,7 +73,7 @@ function describeStoppedHost({ facts, limits, leadership: { causedBy }, predicti
 
 function describeAddress({ facts, limits, leadership }: Analysis): string | undefined {
   if (!limits.writeOutage?.isWorstCase || !facts.config?.vip?.isReleaseUnknown || !leadership.change) return undefined;
-  return "vip-manager's interval, since its release is unknown. One before 2.3 waits that long between two looks at etcd.";
+  return 'vip-manager before 2.3, which can move the IP one interval later.';
 }
 
 /** A loss has no worst case. A leader that is cut off takes writes for up to loop_wait longer, by the moment of the cut. */
@@ -83,7 +83,7 @@ function describeMomentOfLoss({ facts, limits, ledger }: Analysis): string | und
   const wentOnMs = lastMs - (facts.firstFaultMs ?? Infinity);
   if (!facts.config || wentOnMs < WENT_ON_MS || wentOnMs + facts.config.patroni.loopWaitMs <= rpoMs || rpoMs === 0)
     return undefined;
-  return "The loss at another moment of the leader's HA loop. It can be up to loop_wait longer than this run measured.";
+  return 'A partition at another moment, which can lose up to loop_wait more of writes.';
 }
 
 /** The direct probe stands for the clients on the old leader's side of a cut. */

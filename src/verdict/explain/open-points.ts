@@ -4,12 +4,12 @@ import { sentence } from '../../core/words.js';
 import { canTurnPass, listRulings } from '../checks/kinds/configuration.js';
 import { findCheck } from '../checks/index.js';
 import { formatAuditCommand } from './audit-command.js';
-import { listMeasuredRules, type Cause } from './explain-cause.js';
+import { hasOwnReadOutage, listMeasuredRules, type Cause } from './explain-cause.js';
 import type { NotTested } from './not-tested.js';
 import { spansHeal } from '../measure/outage/endless.js';
 import type { RunResult } from './run-result.js';
 import { findMistake, findPossibleMistake, listPossibleCauses } from '../checks/files-say.js';
-import { fitsEvidence } from '../checks/mistakes.js';
+import { findDemotionSuspect, fitsEvidence } from '../checks/mistakes.js';
 import type { Check } from '../checks/result.js';
 
 type OpenPoints = Pick<RunResult, 'questions' | 'laterQuestions' | 'notTested' | 'seen' | 'accepted'>;
@@ -52,8 +52,8 @@ export function listOpenPoints(
   const hasFailed = checks.some(({ verdict }) => verdict === 'fail');
   const remarks = untested.filter(({ rule, isOfPass }) => !(rule && told.has(rule)) && !(isOfPass && hasFailed));
   const lastedUntilHeal = analysis.outage.all.some((one) => spansHeal(one, analysis));
-  const logged = listLoggedRules(checks, analysis);
-  const seen = remarks.filter(({ rule, isExpected }) => (isExpected && lastedUntilHeal) || (rule && logged.has(rule)));
+  const shown = listShownRules(checks, analysis);
+  const seen = remarks.filter(({ rule, isExpected }) => (isExpected && lastedUntilHeal) || (rule && shown.has(rule)));
   const notTested = remarks.filter((one) => !seen.includes(one));
   const audit = formatAuditCommand(analysis.scenario);
   return {
@@ -64,14 +64,16 @@ export function listOpenPoints(
   };
 }
 
-/** The rules whose error a node has logged, in a failure that a doubt has left undecided and thus without a cause. */
-function listLoggedRules(checks: readonly Check[], analysis: Analysis): Set<string> {
+/** The rules whose effect the run has shown without a cause: no limit was missed, or a doubt has left the miss undecided. */
+function listShownRules(checks: readonly Check[], analysis: Analysis): Set<string> {
   const mistakes = checks.flatMap(
     ({ name, found }) => (found?.verdict === 'fail' && findMistake(name, analysis)) || [],
   );
   const isLogged = (mistake: FileWarning): boolean =>
     analysis.nodeErrors.some(({ message }) => fitsEvidence(mistake, { logLine: message }));
-  return new Set(mistakes.filter(isLogged).map(({ rule }) => rule));
+  const ofReads = hasOwnReadOutage(analysis) ? findMistake('read-outage', analysis) : undefined;
+  const shown = [...mistakes.filter(isLogged), findDemotionSuspect(analysis), ofReads];
+  return new Set(shown.flatMap((one) => one?.rule ?? []));
 }
 
 function toNotTested({ text, detail, at, risk }: FileRemark, audit?: string): NotTested {

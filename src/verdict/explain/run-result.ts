@@ -112,6 +112,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   laterQuestions?: OpenQuestion[];
   /** The weaknesses of the user's files that this run has shown, without missing a limit by them. */
   seen?: NotTested[];
+  /** The user's name for the cluster that was copied. */
+  scope?: string;
   /** The user's name for each node of the test cluster. Except for `headline`, the fields have the latter's own. */
   nodeNames?: Record<string, string>;
   /** Takes the place of `nodeNames` in a copy that has the user's names in all fields. It is never stored. */

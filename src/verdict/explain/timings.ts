@@ -1,6 +1,5 @@
 import type { Analysis } from '../measure/analysis.js';
 import { isUpperLimit } from '../../core/comparison.js';
-import { dominantPhase } from './dominant-phase.js';
 import type { FailoverFacts } from '../measure/failover/failovers.js';
 import { boundedOutage } from '../model/predictions.js';
 import { timeRecords } from './timed-outages.js';
@@ -18,7 +17,6 @@ export const UNKNOWN_TIMINGS: Timings = {
   readOutage: null,
   milestones: {},
   phases: {},
-  dominant: null,
 };
 
 /** The timings of run.json. */
@@ -33,7 +31,7 @@ function explanationOf(analysis: Analysis): Partial<Timings> {
     ? []
     : timeRecords(routeOutages[0].records, facts.config, analysis);
   const quickest = outages.length > 0 && findQuickestTimers(outages, analysis);
-  return { dominant: dominantPhase(analysis), ...(quickest && { quickest }) };
+  return quickest ? { quickest } : {};
 }
 
 export function failoverResult(analysis: Analysis, failover: FailoverFacts): Failover {
@@ -51,13 +49,5 @@ export function failoverResult(analysis: Analysis, failover: FailoverFacts): Fai
     writeOutageBetween: outage.between,
     milestones,
     phases,
-    dominant: dominantPhase({
-      facts: analysis.facts,
-      injections: analysis.injections,
-      heldShutdowns: analysis.heldShutdowns,
-      predictions,
-      phases,
-      milestones,
-    }),
   };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from './judge.js';
 import { history } from './testing/history.js';
-import { AT, leaderKill, scenario, steady, STEADY_SCENARIO, type Spoil } from './testing/cases.js';
+import { AT, leaderKill, scenario, steady, STEADY_SCENARIO } from './testing/cases.js';
 
 describe('a leader that was killed', () => {
   const result = judge(scenario({}, { rejoin: { means: 'rewind' } }), leaderKill().events());
@@ -27,12 +27,6 @@ describe('a leader that was killed', () => {
     expect(sum).toBeCloseTo(AT.firstAck - AT.killed, 6);
     expect(rejoin?.measuredMs).toBe(AT.streaming - AT.healed);
   });
-  it('names the phase and the setting that dominate', () => {
-    expect(result.timings.dominant).toEqual({
-      phase: 'detection',
-      sentence: expect.stringContaining('ttl 20 s') as string,
-    });
-  });
 });
 
 it('lets ttl begin anew where etcd loses its leader, too', () => {
@@ -43,13 +37,6 @@ it('lets ttl begin anew where etcd loses its leader, too', () => {
   expect(longest({ injecting: AT.killed + 4_900, effective: AT.killed + 5_000 })).toBe(20_500 + 5_000 + 3_000);
   // Once the key was gone it makes no difference.
   expect(longest({ injecting: AT.keyGone + 100, effective: AT.keyGone + 200 })).toBe(20_500);
-});
-
-it('says that writes went on after the fault, where the phases are more than the outage', () => {
-  const during: Spoil = (builder) =>
-    builder.acks({ from: AT.killed, to: AT.killed + 1_500 }).fails({ from: AT.killed + 1_505, to: AT.firstAck });
-  const { dominant } = judge(scenario(), leaderKill({ during }).events()).timings;
-  expect(dominant?.sentence).toMatch(/went on .* first 1\.49 s/);
 });
 
 it('finds nothing where nothing happened', () => {

@@ -32,8 +32,8 @@ const RUNS: Record<string, [Scenario, HistoryBuilder]> = {
 
 it('words its results as in the stored text', async () => {
   const texts = Object.entries(RUNS).map(([title, [asked, builder]]) => {
-    const { verdict, headline, details, cause, timings } = judge(asked, builder.events());
-    const parts = Object.entries({ headline, details, cause, dominant: timings.dominant?.sentence });
+    const { verdict, headline, details, cause } = judge(asked, builder.events());
+    const parts = Object.entries({ headline, details, cause });
     return [`# ${title}: ${verdict}`, ...parts.flatMap(([name, text]) => (text ? `${name}: ${text}` : []))].join('\n');
   });
   await expect(`${texts.join('\n\n')}\n`).toMatchFileSnapshot('wording.txt');

@@ -53,8 +53,6 @@ export interface Timings {
   loweredWritesPerSecond?: number;
   milestones: Partial<Record<MilestoneName, Milestone>>;
   phases: Partial<Record<PhaseName, PhaseTiming>>;
-  /** The phase that took most of the outage and the setting that governs it; null where there was no failover. */
-  dominant: { phase: PhaseName; sentence: string } | null;
   /** The changes of timers that would shorten the outage most. Only in a run that has no limit for it. */
   quickest?: FixAdvice;
   /** Only for a fault with `repeat: until-demotion`. */
@@ -82,7 +80,7 @@ export interface OutageTotals {
 /** How long a failover took and why. */
 export type FailoverTimings = Pick<
   Timings,
-  'writeOutageMs' | 'writeOutage' | 'writeOutagePredicted' | 'writeOutageBetween' | 'milestones' | 'phases' | 'dominant'
+  'writeOutageMs' | 'writeOutage' | 'writeOutagePredicted' | 'writeOutageBetween' | 'milestones' | 'phases'
 >;
 
 /** One failover of a run. Its fields mean the same as those of `timings`, for this failover alone. */

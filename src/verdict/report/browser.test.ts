@@ -145,7 +145,7 @@ describe.skipIf(lacksChromium())('report.html in a browser', () => {
 
   test('can be read with scripts off, and the keyboard shows what hovering does', async () => {
     const { page } = await open('pass', { width: 1280, scheme: 'light', scripts: false });
-    const row = page.locator('.waterfall .row', { hasText: 'detection' });
+    const row = page.locator('.waterfall .row', { hasText: 'wait for the leader key' });
     const tip = row.locator('.tip');
     expect(await tip.isVisible()).toBe(false);
     expect(await row.locator('svg title').first().textContent()).toContain('T3 at 27.400 s ± 12 ms by etcd-watch');

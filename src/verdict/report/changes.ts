@@ -1,5 +1,6 @@
 import type { Change as StackChange } from '../../cluster/topology/changes.js';
 import { formatCount } from './format.js';
+import { coded, type Block } from './document/model.js';
 
 type Shown = Pick<StackChange, 'at' | 'was' | 'why' | 'routine' | 'option'>;
 type Differences = readonly Shown[];
@@ -18,8 +19,10 @@ export function describeFate({ why, option }: Pick<StackChange, 'why' | 'option'
 }
 
 /** The rows of a table of differences. */
-export function tabulateChanges(changes: Differences): string[][] {
-  return groupedChanges(changes).flatMap(({ lines }) => lines.map((one) => [one.at, one.was, describeFate(one)]));
+export function tabulateChanges(changes: Differences): Block[][] {
+  return groupedChanges(changes).flatMap(({ lines }) =>
+    lines.map((one) => [one.at, one.was, coded(describeFate(one))]),
+  );
 }
 
 /** One line for all other differences; empty without any. */
@@ -31,10 +34,11 @@ export function formatRoutineChanges(changes: Differences): string {
 }
 
 /**
- * "23 differences from your configuration"; empty: there is none. A compose project that is not ours keeps all of its
+ * "23 differences from your configuration"; empty if all are routine. A compose project that is not ours keeps all of its
  * configuration: there a run only does not consider some of it.
  */
-export function countChanges(changes: Differences = [], isUntouched = false): string {
+export function countChanges(all: Differences = [], isUntouched = false): string {
+  const changes = all.filter(({ routine }) => !routine);
   if (changes.length === 0) return '';
   if (isUntouched) return `${formatCount(changes.length, 'line')} of your configuration not considered`;
   return `${formatCount(changes.length, 'difference')} from your configuration`;

@@ -3,11 +3,13 @@ import type { ExcerptLine } from '../explain/decisions/excerpt.js';
 import type { Quote } from '../measure/logs/quotes.js';
 import { formatList } from '../../core/words.js';
 import type { RunResult } from '../explain/run-result.js';
-import { soft, strong, type Block, type Row, type Section } from './document/model.js';
+import { soft, strong, type Block, type Row, type Section, type Text } from './document/model.js';
 import { wrap } from './terminal/text.js';
 import type { Interval } from '../../core/interval.js';
 import { plural } from '../../core/units.js';
 import { locateLog } from './node-names.js';
+
+type Clock = Pick<Decisions, 'faultMs'>;
 
 const PLACES = { leader: 'leader', standby: 'standby', absent: 'not named', unknown: 'no standby' };
 const LACKS_INFO = {
@@ -25,29 +27,32 @@ const MOST_QUOTES = 3;
 /** The width of the excerpt in a terminal, beside a label. */
 const COLUMNS = 68;
 const LONGEST_MESSAGE = 120;
-const LEAST_CUT = 30;
-/** A long message does without its addresses first. */
+/** A long message does without its addresses. */
 const ADDRESS = /\(host='[^']*', port=\d+\)|(?<=\s)https?:\/\/[^\s/]+| at "[^"]+"(?: \(\S+\))?, port \d+/g;
-/** Then it does without most of a list of numbers, such as the processes that wait for a lock. */
+/** It also does without most of a list of numbers, such as the processes that wait for a lock. */
 const NUMBERS = /(?<=\b\d+, )(?:\d+, ){2,}\d+/g;
 
 /** What is new in the logs, for the first screen. `room` is the number of lines that it may take in a terminal. */
-export function decisionsExcerpt(result: RunResult, room?: number): Block {
+export function decisionsExcerpt(result: RunResult, room?: number, beside: readonly string[] = []): Block {
   const { decisions } = result;
   if (!decisions?.excerpt) return false;
   const { excerpt, nodes } = decisions;
   const { lines } = excerpt;
   const quotes = lines.filter(({ isInCause }) => !isInCause);
   const rows = quotes.map((quote): Row => {
-    const repeats = soft(`(${formatCount(quote)}${formatSpan(quote)})`);
-    return [quote.node, { text: [formatQuote(quote), ' ', repeats] }];
+    const place = soft([
+      `(${formatCount(quote)}${formatSpan(quote, decisions)}, `,
+      linkLine(result, quote, beside),
+      ')',
+    ]);
+    return [quote.node, { text: [formatQuote(quote), ' ', place] }];
   });
   const states = nodes.flatMap((one): Row[] => {
-    const state = describeNode(one, excerpt);
+    const state = describeNode(one, { ...decisions, ...excerpt });
     return state === '' ? [] : [[one.node, soft(state)]];
   });
   const page = [
-    rows.length > 0 && strong(`What is new in the logs, ${formatSpan(excerpt)} into the run`),
+    rows.length > 0 && strong('What is new in the logs, in seconds after the fault'),
     { rows },
     ...describeSettings(lines),
     lines.length === 0 && describeNoNews(decisions),
@@ -62,44 +67,38 @@ export function decisionsExcerpt(result: RunResult, room?: number): Block {
 
 /**
  * The excerpt for a terminal: the best quotes that fit its room, in order of time, and the settings that they are about.
- * The best one is shown in any room. Routine lines are left to the page.
+ * The best one and the most repeated error are shown in any room. Routine lines are left to the page.
  */
 export function listExcerptLines({ decisions, causes = [] }: RunResult, room = MOST_EXCERPT_LINES): string[] {
   if (!decisions?.excerpt) return [];
   const all = decisions.excerpt.lines.filter(({ isRoutine, isInCause }) => isInCause ?? !isRoutine);
   const format = (shown: readonly ExcerptLine[]): string[] => [
-    ...all.filter((line) => shown.includes(line) && !line.isInCause).map(formatExcerptLine),
+    ...all.filter((line) => shown.includes(line) && !line.isInCause).map((line) => formatExcerptLine(line, decisions)),
     ...describeSettings(shown),
   ];
-  const shown = all.filter(({ isInCause }) => isInCause);
+  const shown = all.filter(({ isInCause, isMostRepeated }) => isInCause ?? isMostRepeated);
   const quotes = all.filter(({ isInCause }) => !isInCause).sort((a, b) => a.rank - b.rank);
-  for (const line of quotes.slice(0, MOST_QUOTES)) {
+  for (const line of quotes.slice(0, MOST_QUOTES).filter((one) => !shown.includes(one))) {
     const height = format([...shown, line]).flatMap((text) => wrap(text, COLUMNS)).length;
     if (height > room && line !== quotes[0]) break;
     shown.push(line);
   }
-  const isExplained = causes.some(({ explanation }) => explanation !== undefined);
+  const isExplained = causes.some(({ explanation, state }) => (explanation ?? state) !== undefined);
   return all.length > 0 || isExplained ? format(shown) : describeNoNews(decisions);
 }
 
-/** The settings that the lines within a cause are about. */
-export function describeSettingsOfCause({ decisions }: RunResult): string[] {
-  return describeSettings(decisions?.excerpt?.lines.filter(({ isInCause }) => isInCause) ?? []);
+/** What a cause that needs no excerpt still lacks: the most repeated error, and the settings that its quotes are about. */
+export function listLinesBesideCause({ decisions }: RunResult): string[] {
+  if (!decisions?.excerpt) return [];
+  const lines = decisions.excerpt.lines.filter(({ isInCause, isMostRepeated }) => isInCause ?? isMostRepeated);
+  const quotes = lines.filter(({ isInCause }) => !isInCause).map((line) => formatExcerptLine(line, decisions));
+  return [...quotes, ...describeSettings(lines)];
 }
 
-function formatExcerptLine(line: ExcerptLine): string {
-  const repeats = line.count > 1 ? ` (${line.count} times)` : '';
-  return `${formatSpan(line)} ${line.node}: ${shorten(line.message)}${repeats}`;
-}
-
-/** A long error has its subject at the start, and its reason at the end. */
-function shorten(whole: string): string {
-  const message = whole.length > LONGEST_MESSAGE ? whole.replaceAll(ADDRESS, '…').replaceAll(NUMBERS, '…') : whole;
-  if (message.length <= LONGEST_MESSAGE) return message;
-  const start = message.slice(0, LONGEST_MESSAGE / 2).replace(/ \S*$/, '');
-  const end = message.slice(-LONGEST_MESSAGE / 2).replace(/^\S* /, '');
-  // To leave out a few words gains no line.
-  return message.length > LONGEST_MESSAGE + LEAST_CUT ? `${start} … ${end}` : message;
+/** An error's reason can stand anywhere in it, so a long one is wrapped, and loses only addresses and numbers. */
+function formatExcerptLine({ message, ...line }: ExcerptLine, decisions: Decisions): string {
+  const text = message.length > LONGEST_MESSAGE ? message.replaceAll(ADDRESS, '…').replaceAll(NUMBERS, '…') : message;
+  return `${formatSpan(line, decisions)} ${line.node}: ${text}${line.count > 1 ? ` (${line.count} times)` : ''}`;
 }
 
 /** "In force: retry_timeout 3 s (db1.yml:10), failsafe_mode off." */
@@ -115,54 +114,62 @@ function describeNoNews(decisions: Decisions): string[] {
   if (!excerpt) return [];
   const isComplete = hasAllLevels && !overflows && nodes.every(({ lacksInfo }) => lacksInfo !== 'log-unread');
   const subject = isComplete ? 'The logs have' : 'The recorded part of the logs has';
-  return [`${subject} no kind of line that healthy failovers lack, ${formatSpan(excerpt)} into the run.`];
+  return [
+    `${subject} no kind of line that healthy failovers lack, up to ${seconds(excerpt.toMs, decisions)} s after the fault.`,
+  ];
 }
 
 /** What each node logged from the first step on. */
-export function decisionsSection(result: RunResult, beside: readonly string[]): Section {
+export function decisionsSection(result: RunResult, beside: readonly string[]): Block {
   const { decisions } = result;
-  const { nodes = [] } = decisions ?? {};
-  const ofNodes = nodes.map((one): Section => {
+  if (!decisions) return false;
+  const ofNodes = decisions.nodes.map((one): Section => {
     const file = locateLog(result, one.node);
     const rows = one.quotes.map((quote): Row => {
-      // A browser opens a text file at its top, so the link is on the file's name.
-      const log = beside.includes(file) ? [' of ', { text: `${one.node}.log`, href: file, markdownHref: null }] : [];
-      const line = { text: [`line ${quote.line}`, log] };
-      return [formatSpan(quote), { text: [formatQuote(quote), ' ', soft([`(${formatCount(quote)}`, line, ')'])] }];
+      const place = soft([`(${formatCount(quote)}`, linkLine(result, { ...quote, node: one.node }, beside), ')']);
+      return [formatSpan(quote, decisions), { text: [formatQuote(quote), ' ', place] }];
     });
     const blocks = [
-      decisions && describeNode(one, decisions),
+      describeNode(one, decisions),
       rows.length > 0 ? { rows } : soft('It logged nothing from the first step on.'),
       one.omitted > 0 && soft(`${file} has ${plural(one.omitted, 'further message')}.`),
     ];
     return { title: one.node, blocks, foldedIn: ['html'] };
   });
-  const blocks = [decisions && describeGaps(decisions, result), ofNodes];
+  const blocks = [soft('Times count from the fault.'), describeGaps(decisions, result), ofNodes];
   return { id: 'decisions', title: 'What each node decided', blocks, foldedIn: ['markdown'] };
 }
 
-function describeGaps({ nodes, overflows = [] }: Decisions, result: RunResult): Block {
+/** A browser opens a text file at its top, so the link is on the file's name. */
+function linkLine(result: RunResult, { node, line }: Quote & { node: string }, beside: readonly string[]): Text {
+  const file = locateLog(result, node);
+  return [`line ${line}`, beside.includes(file) ? [' of ', { text: file, href: file, markdownHref: null }] : []];
+}
+
+function describeGaps(decisions: Decisions, result: RunResult): Block {
+  const { nodes, overflows = [] } = decisions;
   const lacks = [...Map.groupBy(nodes, ({ lacksInfo }) => lacksInfo)].map(
     ([why, same]) => why && LACKS_INFO[why].replace('NODES', () => formatList(same.map(({ node }) => node))),
   );
   const full = overflows.map(
     ({ node, fromMs }) =>
-      `From ${seconds(fromMs)} s on, only ${locateLog(result, node)} has the new kinds of line of ${node}.`,
+      `From ${seconds(fromMs, decisions)} s on, only ${locateLog(result, node)} has the new kinds of line of ${node}.`,
   );
   return [lacks, full];
 }
 
 /** "sync key: standby, from 14.1 s not named · tags: nofailover: true" */
-function describeNode({ tags, syncKey }: NodeDecisions, time: Interval): string {
+function describeNode({ tags, syncKey }: NodeDecisions, time: Interval & Clock): string {
   const places = formatChanges(syncKey, time, (place) => PLACES[place]);
   const named = formatChanges(tags, time, (list) => list.join(', ') || 'none');
   return [places !== '' && `sync key: ${places}`, named !== 'none' && `tags: ${named}`].filter(Boolean).join(' · ');
 }
 
-function formatChanges<T>(all: readonly Since<T>[], { fromMs, toMs }: Interval, format: (value: T) => string): string {
+function formatChanges<T>(all: readonly Since<T>[], time: Interval & Clock, format: (value: T) => string): string {
+  const { fromMs, toMs } = time;
   const changes = all.filter((one, index) => one.fromMs <= toMs && (all[index + 1]?.fromMs ?? Infinity) > fromMs);
   const texts = changes.map(
-    (one) => `${one.fromMs > fromMs ? `from ${seconds(one.fromMs)} s ` : ''}${format(one.value)}`,
+    (one) => `${one.fromMs > fromMs ? `from ${seconds(one.fromMs, time)} s ` : ''}${format(one.value)}`,
   );
   if (texts.length > MOST_CHANGES) texts.splice(2, texts.length - 3, `${texts.length - 3} more changes`);
   return texts.join(', ');
@@ -176,10 +183,12 @@ function formatCount({ count }: Quote): string {
   return count > 1 ? `${count} times, ` : '';
 }
 
-function formatSpan({ fromMs, toMs }: Interval): string {
-  return `${[...new Set([seconds(fromMs), seconds(toMs)])].join('–')} s`;
+function formatSpan({ fromMs, toMs }: Interval, clock: Clock): string {
+  const ends = [...new Set([seconds(fromMs, clock), seconds(toMs, clock)])];
+  return `${ends.join(ends[0]?.startsWith('−') ? ' to ' : '–')} s`;
 }
 
-function seconds(ms: number): string {
-  return (ms / 1000).toFixed(1);
+function seconds(ms: number, { faultMs }: Clock): string {
+  const tenths = Math.round((ms - faultMs) / 100);
+  return `${tenths < 0 ? '−' : ''}${(Math.abs(tenths) / 10).toFixed(1)}`;
 }

@@ -43,7 +43,7 @@ describe('a run of two failovers', () => {
       expect(count(markdown, `#### ${title}\n\n| phase |`)).toBe(1);
       expect(terminal).toContain(`${title}\n    phase `);
     }
-    expect(count(terminal, 'waited for the leader key to go')).toBe(2);
+    expect(count(terminal, '    wait for the leader key ')).toBe(2);
   });
 
   it('tells of its outages alike everywhere', () => {

@@ -42,6 +42,16 @@ export const MILESTONE_LABELS: Readonly<Record<MilestoneName, string>> = {
   T9: 'the node that was away streams again',
 };
 
+/** The one name of each phase, in runs and in campaigns. Each can follow "the". */
+export const PHASE_NAMES: Readonly<Record<PhaseName, string>> = {
+  detection: 'wait for the leader key',
+  election: 'election',
+  promotion: 'promotion',
+  routing: 'wait for the proxy or VIP',
+  client: "clients' reconnection",
+  rejoin: 'rejoin',
+};
+
 export const PHASE_LABELS: Readonly<Record<PhaseName, string>> = {
   detection: 'fault → leader key gone',
   election: 'key gone → key taken',
@@ -123,6 +133,11 @@ export function formatCancelled(counts: CancelledCounts): string {
 /** Whether the member that was hit leads at the end, so that it has nothing to rejoin. */
 export function leadsAgain({ rejoin, leader }: RunResult): boolean {
   return rejoin.node !== null && rejoin.ms === null && rejoin.node === leader.after;
+}
+
+/** What is known of a member that was not seen to come back. The mark of its check says whether that is a failure. */
+export function describeAbsence({ rejoin }: RunResult): string {
+  return rejoin.means === 'unknown' ? 'unknown' : 'not back';
 }
 
 /** Whether the node that led before leads at the end on a later timeline, so it was a replica in between. */

@@ -69,7 +69,7 @@ describe('html', () => {
     const timings = { ...result.timings, phases: { ...result.timings.phases, detection: late } };
     const text = page({ result: { ...result, timings, hazard: 'A frozen leader goes on writing.' }, events });
     expect(text).toContain('A frozen leader goes on writing.');
-    expect(text).toMatch(/detection took 24\.0 s, 3\.50 s more [^<]* 18\.0 – 20\.5 s/);
+    expect(text).toMatch(/wait for the leader key took 24\.0 s, 3\.50 s more [^<]* 18\.0 – 20\.5 s/);
   });
 
   test('has the shortest safe timers with their cost', () => {

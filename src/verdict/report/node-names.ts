@@ -12,6 +12,7 @@ const OF_USER: ReadonlySet<string> = new Set<keyof RunResult | 'mistake'>([
   'accepted',
   'changes',
   'understood',
+  'scope',
   'userOptions',
   'stackFile',
   'title',

@@ -2,7 +2,7 @@ import type { DurationRange } from '../../core/units.js';
 import type { RunResult } from '../explain/run-result.js';
 import { numbers, onPage, soft, strong, type Block, type Section, type Span } from './document/model.js';
 import { linkEvents, type Shown } from './evidence.js';
-import { duration, MILESTONE_LABELS, moment, PHASE_LABELS, phaseBounds, range } from './format.js';
+import { duration, MILESTONE_LABELS, moment, PHASE_LABELS, PHASE_NAMES, phaseBounds, range } from './format.js';
 import { hasRanges } from './omit-model.js';
 import { listFixRows } from './result/fixes.js';
 import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
@@ -12,21 +12,29 @@ import { phaseLines } from './terminal/bars.js';
 import { formatLength, isOutageOpen, listHealedPhases } from './lower-bounds.js';
 import type { PhaseName } from '../model/phases.js';
 import type { FailoverTimings } from '../measure/results.js';
+import { overlapMs } from '../../core/interval.js';
+import { findLoadWorstCase } from '../explain/load-outages.js';
+import { listRecords } from '../explain/outage-end.js';
 
 /** The phases of each failover beside their predictions, and what shorter timers would gain. */
 export function phasesSection(result: RunResult): Section {
   const failovers = forEachFailover(result, (timings) => {
     const open = { isOutageOpen: isOutageOpen(result, timings), phases: listHealedPhases(result, timings) };
     return [
-      waterfall(timings, result.limitsMs?.writeOutage, open),
+      waterfall(timings, { limitMs: result.limitsMs?.writeOutage, worstMs: findWorstMs(result, timings) }, open),
       { draw: (width, colors) => phaseLines(timings, width, colors, open.phases) },
       { only: ['markdown'], blocks: tabulatePhases(timings, open.phases) },
-      // Both compare lengths.
-      !open.isOutageOpen && [strong(timings.dominant?.sentence ?? ''), listDeviations(timings)],
+      !open.isOutageOpen && listDeviations(timings),
     ];
   });
   const blocks = [failovers, soft(describeOmittedFailovers(result)), describeQuickest(result)];
   return { id: 'anatomy', title: 'Where the time went', blocks };
+}
+
+/** The worst case that was judged, if it is that of this failover's outage. */
+function findWorstMs(result: RunResult, { writeOutage }: FailoverTimings): number | undefined {
+  const [record] = listRecords(result, 'route');
+  return record && writeOutage && overlapMs(record, writeOutage) > 0 ? findLoadWorstCase(result)?.outageMs : undefined;
 }
 
 /** With several failovers, each has its old and new leader as a heading. */
@@ -39,7 +47,7 @@ function forEachFailover(result: RunResult, describe: (timings: FailoverTimings)
 function tabulatePhases(timings: FailoverTimings, healed: readonly PhaseName[]): Block {
   const isPredicted = hasRanges(timings);
   const cells = phasesSeen(timings).map(({ name, measuredMs, predictedMinMs, predictedMaxMs }) => [
-    name,
+    PHASE_NAMES[name],
     PHASE_LABELS[name],
     formatLength(measuredMs, healed.includes(name)),
     ...(isPredicted ? [range(predictedMinMs, predictedMaxMs)] : []),
@@ -54,7 +62,7 @@ function listDeviations(timings: FailoverTimings): Block {
   const ofPhases = phasesSeen(timings).map((phase) => {
     const { name, measuredMs, predictedMinMs: min, predictedMaxMs: max, rule } = phase;
     const took = describeDeviation(measuredMs, phaseBounds(phase), { minMs: min ?? -Infinity, maxMs: max ?? Infinity });
-    return took !== null && warn(`The phase ${name} ${took}: ${range(min, max)} (${rule}).`);
+    return took !== null && warn(`The ${PHASE_NAMES[name]} ${took}: ${range(min, max)} (${rule}).`);
   });
   return [ofOutage ? warn(`The write outage ${ofOutage} from the settings in force.`) : false, ofPhases];
 }

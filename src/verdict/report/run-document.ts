@@ -105,7 +105,7 @@ export function describeRun(
   const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
   const result = isMeasured ? omitModel(relevant) : omitUnproven(relevant);
   const run = { result, events, beside, isMeasured, shown: collectEvidence(result, events) };
-  const { verdict, scenario, title, reference } = result;
+  const { verdict, scenario, title } = result;
   const isRepeatable = reproduce !== undefined && !result.testErrors && !result.isApplicationTest;
   const label = isFoundBug(result) ? 'FOUND' : VERDICT_LABELS[verdict];
   return {
@@ -114,7 +114,7 @@ export function describeRun(
     subject: [
       strong(parent ? `${scenario}, ${parent.place}` : scenario),
       ' ',
-      soft(reference === null ? title : `${title} (${reference})`),
+      soft(result.scope === undefined ? title : `${title}, on a copy of ${result.scope}`),
       parent ? [' · ', { ...parent.link, markdownHref: null }] : [],
     ],
     headline,
@@ -156,11 +156,12 @@ export function wasMeasured(result: RunResult, events: readonly HistoryEvent[]):
 
 /** What happened in words, and what on-call does about such a failure. */
 function accountSection(result: RunResult): Section {
-  const { details = '', act, verdict, isApplicationTest } = result;
+  const { details = '', act, verdict, isApplicationTest, reference } = result;
   const blocks: Block = [
     details,
     // After any other verdict it is part of the result.
     act && verdict === 'pass' && !isApplicationTest ? labelled('On call:', coded(act)) : false,
+    details !== '' && reference !== null && soft(`The scenario follows ${reference}.`),
   ];
   return { id: 'account', title: 'In words', blocks };
 }
@@ -193,7 +194,7 @@ function listSections(run: Run): Block[] {
     blocks: new Markup(() => story(result, events, beside)),
   };
   const decisions = decisionsSection(result, beside);
-  const excerpt: Section = { id: 'excerpt', title: 'Logs', blocks: decisionsExcerpt(result) };
+  const excerpt: Section = { id: 'excerpt', title: 'Logs', blocks: decisionsExcerpt(result, undefined, beside) };
   // The page opens the logs where the result on a terminal quotes them.
   const isQuoted = partsOf({ rows: listLogRows(result, FULL_ROOM) }, 'terminal').length > 0;
   const [settings, evidence] = [settingsSection(result), evidenceSection(result, shown)];

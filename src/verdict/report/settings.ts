@@ -1,7 +1,7 @@
 import { describeFault } from '../measure/describe-fault.js';
 import type { RunResult } from '../explain/run-result.js';
 import { countChanges, formatRoutineChanges, tabulateChanges } from './changes.js';
-import { soft, type Block, type Section } from './document/model.js';
+import { coded, soft, type Block, type Section } from './document/model.js';
 import { count, describeMachine, duration, formatCount } from './format.js';
 import type { FaultSummary } from '../measure/results.js';
 
@@ -49,12 +49,12 @@ const ANSWERING =
 function listDifferences({ changes = [], projectOptions, userOptions }: RunResult): Section {
   const cells = tabulateChanges(changes);
   return {
-    title: countChanges(changes, projectOptions !== undefined),
+    title: countChanges(changes, projectOptions !== undefined) || 'Differences from your configuration',
     foldedIn: ['html', 'markdown', 'terminal'],
     blocks: [
       { columns: ['line', 'yours', 'here'], cells },
-      formatRoutineChanges(changes),
-      userOptions?.config && ANSWERING,
+      coded(formatRoutineChanges(changes)),
+      userOptions?.config && coded(ANSWERING),
     ],
   };
 }

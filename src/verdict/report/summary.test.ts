@@ -162,7 +162,6 @@ describe('summary', () => {
       writeOutageMs: null,
       milestones: {},
       phases: {},
-      dominant: null,
     };
     const quiet = { ...result, faults: [], timings: { ...timings, writeOutageMs: 0 } };
     for (const run of [

@@ -99,3 +99,15 @@ it.each([
   const result = { ...first, verdict, checks: [{ name: 'rejoin', verdict: 'fail' }], drill: { brokenOff: 'error' } };
   expect(upgradeResult(result)).toMatchObject({ checks: [{ verdict: ofCheck }], aborted: { cause: 'error' } });
 });
+
+it("lists HAProxy's assumed release among the differences, and counts the logs' times from the fault", () => {
+  const {
+    notTested = [],
+    changes = [],
+    decisions,
+    faults,
+  } = upgradeResult(storedJson('c45e3fa0', 'limits/run.json') as StoredResult);
+  expect(JSON.stringify(notTested)).not.toContain('filter trace');
+  expect(changes.at(-1)).toMatchObject({ at: 'haproxy.cfg:16', kind: 'premise' });
+  expect(decisions?.faultMs).toBe(Math.min(...faults.flatMap(({ effectiveAtMs }) => effectiveAtMs ?? [])));
+});

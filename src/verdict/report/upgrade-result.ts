@@ -22,7 +22,7 @@ type AddedLater = 'act' | 'tags' | 'broke' | 'hazard' | 'conditions' | 'knownBug
 export type StoredResult = Lacking<Omit<RunResult, 'timings' | 'decisions' | 'checks'>, AddedLater> & {
   checks: StoredCheck[];
   timings: StoredTimings;
-  decisions?: Omit<Decisions, 'excerpt'> & { excerpt?: Lacking<Excerpt, 'lines'> };
+  decisions?: Lacking<Omit<Decisions, 'excerpt'>, 'faultMs'> & { excerpt?: Lacking<Excerpt, 'lines'> };
 };
 
 type StoredCheck = Check & { explainedByMachine?: true; failedOnBusyMachine?: true };
@@ -55,7 +55,7 @@ export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult
     timings: upgradeTimings(stored.timings),
     outages: upgradeOutages(stored),
     failovers: stored.failovers ?? listMainFailover(stored),
-    ...(decisions && { decisions: upgradeDecisions(decisions) }),
+    ...(decisions && { decisions: upgradeDecisions(decisions, faults) }),
   });
   return upgradeDrillResult(moveFilterRemark(result));
 }
@@ -144,8 +144,7 @@ function addUpOutages(stored: StoredTimings): OutageTotals | null {
 function listMainFailover({ leader, timings }: Pick<StoredResult, 'leader' | 'timings'>): Failover[] {
   const { before, after, timelineBefore, timelineAfter } = leader;
   if (after === null || after === before) return [];
-  const { writeOutageMs, writeOutage, writeOutagePredicted, writeOutageBetween, milestones, phases, dominant } =
-    timings;
+  const { writeOutageMs, writeOutage, writeOutagePredicted, writeOutageBetween, milestones, phases } = timings;
   const leaders = { leaderBefore: before, leaderAfter: after, timelineBefore, timelineAfter };
   const outage = {
     writeOutageMs,
@@ -153,7 +152,7 @@ function listMainFailover({ leader, timings }: Pick<StoredResult, 'leader' | 'ti
     writeOutagePredicted,
     ...(writeOutageBetween && { writeOutageBetween }),
   };
-  return [{ ...leaders, ...outage, milestones, phases, dominant }];
+  return [{ ...leaders, ...outage, milestones, phases }];
 }
 
 /** Before checks had doubts, two flags said that the machine's load had left one undecided. */
@@ -163,8 +162,13 @@ function upgradeCheck({ explainedByMachine, failedOnBusyMachine, ...check }: Sto
   return { ...(failedOnBusyMachine && { found: { verdict: 'fail' } }), ...check, doubts };
 }
 
-/** The excerpt once had its quotes only by node. */
-function upgradeDecisions({ excerpt, ...decisions }: NonNullable<StoredResult['decisions']>): Decisions {
+/** The excerpt once had its quotes only by node, and a result showed the clock of the run. */
+function upgradeDecisions(
+  { excerpt, ...stored }: NonNullable<StoredResult['decisions']>,
+  faults: RunResult['faults'],
+): Decisions {
+  const [faultMs = stored.fromMs] = faults.flatMap(({ effectiveAtMs }) => effectiveAtMs ?? []).sort((a, b) => a - b);
+  const decisions = { faultMs, ...stored };
   if (!excerpt) return decisions;
   const byNode = excerpt.nodes.flatMap(({ node, quotes }) => quotes.map((quote, rank) => ({ ...quote, node, rank })));
   return { ...decisions, excerpt: { lines: byNode, ...excerpt } };

@@ -5,6 +5,7 @@ import { findOutageLimitMs } from '../limits.js';
 import { measured } from '../measures.js';
 import { summarize, type Summary } from '../stats/summary.js';
 import { addBaseline, type Entry } from './entries.js';
+import { findWorstMs } from '../failed-outage.js';
 
 /** What the chart of a campaign shows, apart from its form. */
 
@@ -27,6 +28,8 @@ export interface Bar extends Entry {
   parts: { name: PartName; ms: number; drawnMs: number }[];
   dots: { round: Round; ms: number; isLowerBound: boolean }[];
   limitMs: number | undefined;
+  /** The worst case that was compared with the limit. */
+  worstMs: number | undefined;
 }
 
 export interface Chart {
@@ -47,7 +50,7 @@ export function shapeChart(entries: readonly Entry[]): Chart | undefined {
   const names = new Set(bars.flatMap(({ parts }) => parts.map(({ name }) => name)));
   return {
     bars,
-    toMs: 1.03 * Math.max(100, longestMs, ...limitsMs),
+    toMs: 1.03 * Math.max(100, longestMs, ...limitsMs, ...bars.map(({ worstMs = 0 }) => worstMs)),
     parts: (Object.keys(PART_LABELS) as PartName[]).filter((name) => names.has(name)),
   };
 }
@@ -64,7 +67,8 @@ function listDots({ cell, main }: Entry): Bar['dots'] {
 function shapeBar(entry: Entry): Bar {
   const { cell, main, distribution } = entry;
   const limitMs = main === 'writeOutage' ? findOutageLimitMs([cell]) : undefined;
-  const bar = { ...entry, dots: listDots(entry), limitMs };
+  const worstMs = main === 'writeOutage' ? findWorstMs(cell, distribution) : undefined;
+  const bar = { ...entry, dots: listDots(entry), limitMs, worstMs };
   if (!distribution?.p50Ms) return { ...bar, parts: [] };
   const { p50Ms, lowerBounds } = distribution;
   const medians = summarizeParts(entry).flatMap(({ name, summary }) =>

@@ -58,7 +58,7 @@ export function drawChartLines(chart: Chart, width: number, c: Colors): string[]
   ];
 }
 
-function drawBar({ parts, dots, limitMs }: Bar, room: number, toMs: number, c: Colors): [string, string] {
+function drawBar({ parts, dots, limitMs, worstMs }: Bar, room: number, toMs: number, c: Colors): [string, string] {
   const place = (ms: number): number => Math.min(room - 1, Math.floor((ms / toMs) * room));
   const [upper, lower] = [Array<string>(room).fill(' '), Array<string>(room).fill(' ')];
   let fromMs = 0;
@@ -69,6 +69,7 @@ function drawBar({ parts, dots, limitMs }: Bar, room: number, toMs: number, c: C
   }
   lower.fill(c.dim('─'), place(dots[0]?.ms ?? 0), place(dots.at(-1)?.ms ?? 0));
   if (limitMs !== undefined && limitMs < toMs) upper[place(limitMs)] = lower[place(limitMs)] = LIMIT;
+  if (worstMs !== undefined) lower[place(worstMs)] = '◇';
   for (const { ms, round } of dots) lower[place(ms)] = round.verdict === 'fail' ? c.red('•') : '•';
   return [upper.join(''), lower.join('')];
 }
@@ -89,6 +90,7 @@ function drawLegend(chart: Chart, width: number, c: Colors): string[] {
   const keys = [
     ...chart.parts.map((name) => [c[STYLES[name][1]](STYLES[name][0]), labelPart(name, chart)]),
     ['•', 'a round'],
+    ...(chart.bars.some(({ worstMs }) => worstMs) ? [['◇', 'at worst']] : []),
     ...(limitsMs.size > 0 ? [[LIMIT, `limit ${[...limitsMs].map(formatBound).join(' or ')}`]] : []),
   ];
   return keys.reduce<string[]>((lines, [key = '', text = '']) => {

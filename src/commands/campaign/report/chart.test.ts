@@ -38,8 +38,8 @@ it('puts all bars on one axis from zero, with the limit and the spread', () => {
                                                   •───┃──•──────•   27.0 s to 37.0 s
       1.yml  ██████████████████▒▒▒░                   ┃             16.0 s
                                  •─••                 ┃             15.0 s to 17.0 s
-      █ leader key expires or is released  ▒ election  ░ proxy or address follows
-      • a round  ┃ limit 30 s"
+      █ wait for the leader key  ▒ election  ░ wait for the proxy or VIP  • a round
+      ┃ limit 30 s"
   `);
 });
 

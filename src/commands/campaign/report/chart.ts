@@ -12,6 +12,7 @@ import { PART_LABELS, shapeChart, type Bar, type Chart } from './bars.js';
 import { drawChartLines, labelPart } from './chart-lines.js';
 import type { Entry } from './entries.js';
 import { drawDot } from './strip.js';
+import { CALCULATED, formatWorstCase } from '../../../verdict/explain/load-outages.js';
 
 const BAR_HEIGHT = 24;
 const HEIGHT = 48;
@@ -61,12 +62,13 @@ ${bars.map((bar) => drawRow(bar, axis))}
     markup`<span class="item">Each bar is the median.</span> `,
     key('dot', 'a round'),
     hasBusy ? key('dot busy', 'a round on a busy machine') : NOTHING,
+    bars.some(({ worstMs }) => worstMs) ? markup`<span class="item">◇ at worst, ${CALCULATED}</span> ` : NOTHING,
     hasLimit ? key('limit', 'limit') : NOTHING,
   ]}</p>`;
 }
 
 function drawRow(bar: Bar, axis: { fromMs: number; toMs: number; ticks: readonly number[] }): Markup {
-  const { name, parts, dots, distribution, limitMs, campaign, main } = bar;
+  const { name, parts, dots, distribution, limitMs, worstMs, campaign, main } = bar;
   const x = (ms: number): number => percent(ms, axis);
   const upright = (kind: string, ms: number): Markup =>
     markup`<line class="${kind}" x1="${x(ms)}%" x2="${x(ms)}%" y1="0" y2="100%"/>`;
@@ -86,10 +88,15 @@ height="${BAR_HEIGHT}"><title>${PART_LABELS[part.name]}: ${formatLength(part.ms,
     ...boxes,
     markup`<line class="spread" x1="${x(dots[0]?.ms ?? 0)}%" x2="${x(dots.at(-1)?.ms ?? 0)}%" y1="${y}" y2="${y}"/>`,
     limitMs !== undefined && limitMs < axis.toMs ? upright('limit', limitMs) : NOTHING,
+    worstMs === undefined ? NOTHING : markup`<text x="${x(worstMs)}%" y="${y + 4}" text-anchor="middle">◇</text>`,
     ...circles,
   ]);
   const title = campaign.directory ? markup`<a href="${encodePath(campaign.directory)}/report.html">${name}</a>` : name;
-  const remarks = [distribution && formatRange(distribution), limitMs !== undefined && `limit ${formatBound(limitMs)}`];
+  const remarks = [
+    distribution && formatRange(distribution),
+    worstMs !== undefined && formatWorstCase(worstMs),
+    limitMs !== undefined && `limit ${formatBound(limitMs)}`,
+  ];
   const about = main === 'harmlessCut' ? MEASURE_LABELS[main] : formatCount(dots.length, 'round');
   return markup`<div class="row"><div class="name"><b>${title}</b><small>${about}</small></div>${picture}
 <div class="value"><b>${median}</b>${remarks.map((text) => (text ? markup`<small>${text}</small>` : NOTHING))}</div></div>

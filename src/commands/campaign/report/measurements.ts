@@ -8,7 +8,14 @@ import { hasBackground } from '../light-rounds.js';
 import { compareVerdicts } from '../../../verdict/report/result/measurements.js';
 import type { Cell, ComparisonOutcome, Effect } from '../campaign.js';
 import { describePhaseOfChange } from '../effects.js';
-import { describeSpread, formatChange, formatStatistic, MEASURE_LABELS } from '../format-measures.js';
+import {
+  describeSpread,
+  findJudgedChange,
+  formatChange,
+  formatStatistic,
+  MEASURE_LABELS,
+  sizeByMedians,
+} from '../format-measures.js';
 import type { Told } from '../headline.js';
 import { nameValue } from '../names.js';
 import { findOutageLimitMs, foldLimits, type CampaignLimit } from '../limits.js';
@@ -18,6 +25,8 @@ import { excludesZero } from '../stats/quantile.js';
 import type { Shift } from '../stats/shift.js';
 import { describeAllLosses } from './configurations.js';
 import type { Entry } from './entries.js';
+import { CALCULATED, formatWorstCase } from '../../../verdict/explain/load-outages.js';
+import { findWorstMs } from '../failed-outage.js';
 
 /** The rows below the headline, as a run's result has them. A figure that the headline has told is not repeated. */
 export function listMeasurements(entries: readonly Entry[], told: Told): Measurement[] {
@@ -79,17 +88,11 @@ function measureOutage({ cell, main, distribution, campaign }: Entry, told: Told
     pass: limitMs === undefined ? 'as expected in every round; --rto sets a limit' : 'within the limit in every round',
     other: found && formatShare(found, limitMs === undefined ? 'not as expected' : 'over the limit'),
   };
-  const worstMs = Math.max(
-    ...cell.rounds.map(({ worstOutageMs = 0, leftOut }) => (leftOut === null ? worstOutageMs : 0)),
-  );
-  const isWorseThanSeen = distribution && !distribution.lowerBounds && worstMs > distribution.maxMs;
-  const isEndless = cell.rounds.some(({ endlessWait }) => endlessWait !== undefined);
+  const worst = cell.rounds.some(({ endlessWait }) => endlessWait) ? 'endless' : findWorstMs(cell, distribution);
   const parts = [
     figures && !told.outage && describeSpread(figures),
     figures && supportsP95(figures) && `95th percentile ${formatStatistic(figures, 'p95Ms')}`,
-    isEndless
-      ? 'at worst without end'
-      : isWorseThanSeen && duration(worstMs) !== duration(distribution.maxMs) && `at worst ${duration(worstMs)}`,
+    worst !== undefined && `${formatWorstCase(worst)}, ${CALCULATED}`,
   ].filter(Boolean);
   // Beside a regression, "as expected" would read as a contradiction.
   const isPlain = parts.length === 0 && (limitMs !== undefined || !isCompared);
@@ -153,24 +156,17 @@ function measureRejoin({ rounds }: Cell): Measurement[] {
   return timesMs.length === 0 ? [] : [{ name: isOldLeader ? 'old leader' : 'rejoin', verdict: 'pass', text }];
 }
 
-type Medians = readonly [beforeMs: number | null | undefined, afterMs: number | null | undefined];
-
-/** "6.38 s shorter": the difference of the medians that the reader sees. The report's folds have the statistics. */
-function describeShift(shift: Shift | null | undefined, [beforeMs, afterMs]: Medians): string {
+/** "6.38 s shorter". The report's folds have the statistics. */
+function describeShift(shift: Shift | null | undefined): string {
   if (shift?.interval.low == null) return 'not compared';
-  const { low, high } = shift.interval;
-  if (!excludesZero(shift.interval)) return 'no change found';
-  const ms = (afterMs ?? NaN) - (beforeMs ?? NaN);
-  // Outside the interval, it could contradict the verdict.
-  const isTypical = !shift.hasLowerBounds && ms >= low && ms <= (high ?? Infinity);
-  return formatChange(isTypical ? ms : shift.estimate, shift.hasLowerBounds);
+  return excludesZero(shift.interval) ? formatChange(shift.estimate, shift.hasLowerBounds) : 'no change found';
 }
 
 function measureEffect(effect: Effect, scenario: string, hasOthers: boolean): Measurement[] {
-  const { setting, to, measure, changes, isDifferent, medians } = effect;
+  const { setting, to, isDifferent } = effect;
   const name = ['difference', scenario, hasOthers && nameValue(setting, to)].filter(Boolean).join(', ');
   if (isDifferent === null) return hasOthers || scenario ? [{ name, verdict: 'inconclusive', text: 'no answer' }] : [];
-  const text = describeShift(changes[measure], [medians.before?.p50Ms, medians.after?.p50Ms]);
+  const text = describeShift(findJudgedChange(effect));
   return [{ name, text: [text, isDifferent && describePhaseOfChange(effect)].filter(Boolean).join(', ') }];
 }
 
@@ -179,7 +175,7 @@ const VERDICTS = { none: 'pass', regression: 'fail', inconclusive: 'inconclusive
 /** What --max-regression allows beside what was found, for the cluster and for each service or driver. */
 function measureBaseline({ comparison }: Entry, told: Told): Measurement[] {
   if (!comparison) return [];
-  const { measure, changes, outageOutcome, outcome, lowerBounds = [], clients = [] } = comparison;
+  const { measure, outageOutcome, outcome, lowerBounds = [], clients = [] } = comparison;
   const compare = (
     name: string,
     own: ComparisonOutcome,
@@ -198,7 +194,7 @@ function measureBaseline({ comparison }: Entry, told: Told): Measurement[] {
   const rows = [
     compare('baseline', outageOutcome, comparison.allowedMs, [
       !told.baseline && comparison.baselineP50Ms !== null && medians,
-      describeShift(changes[measure], [comparison.medians?.before?.p50Ms, comparison.medians?.after?.p50Ms]),
+      describeShift(findJudgedChange(comparison)),
       outageOutcome === 'regression' && describePhaseOfChange(comparison),
     ]),
     ...clients
@@ -206,7 +202,7 @@ function measureBaseline({ comparison }: Entry, told: Told): Measurement[] {
       .map(({ name, allowedMs, baselineP50Ms, change, ...client }) =>
         compare(`baseline, ${name}`, client.outageOutcome, allowedMs, [
           `median ${duration(baselineP50Ms)} then`,
-          describeShift(change, [baselineP50Ms, client.p50Ms]),
+          describeShift(change && sizeByMedians(change, baselineP50Ms, client.p50Ms)),
         ]),
       ),
   ];

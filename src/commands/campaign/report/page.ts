@@ -9,19 +9,14 @@ import {
   type Block,
   type Document,
   type Section,
+  type Text,
 } from '../../../verdict/report/document/model.js';
 import { duration, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
-import {
-  MEASURES,
-  type Attempt,
-  type CampaignResult,
-  type CellComparison,
-  type Distribution,
-  type Measure,
-  type Round,
-} from '../campaign.js';
+import { type Attempt, type CampaignResult, type Distribution, type Measure, type Round } from '../campaign.js';
 import {
   describeCause,
+  findJudgedChange,
+  type Compared,
   formatBounds,
   formatShift,
   formatShiftInterval,
@@ -52,6 +47,7 @@ import { describeMethod } from './notes.js';
 import { campaignRoutes } from './routes.js';
 import { STRIP_STYLE } from './strip.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
+import { PHASES } from '../../../verdict/model/phases.js';
 
 export const CAMPAIGN_STYLE = `${CHART_STYLE}${STRIP_STYLE}li{margin:0 0 6px}
 #rounds th,#rounds td{overflow-wrap:normal;white-space:nowrap}#rounds th{white-space:normal}
@@ -67,6 +63,8 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
   const entries = listEntries([result]);
   const summary = summarizeCampaign(result);
   const { measurements, sizes, rows, setup, context } = drawCampaign(entries, summary, { directory });
+  // On a narrow screen, the changed lines would stand below all rows that passed.
+  const { changed = [], others = [] } = Object.groupBy(rows, ([name]) => (name === 'Changed' ? 'changed' : 'others'));
   const details: Section[] = [
     { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
     { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
@@ -83,7 +81,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: [strong(result.scenario), ' ', soft(result.title)],
     headline: summary.headline,
-    notes: [drawLeadingChart(entries), measurements, sizes, { rows: [...rows, ...setup] }],
+    notes: [drawLeadingChart(entries), { rows: changed }, measurements, sizes, { rows: [...others, ...setup] }],
     blocks: [
       context,
       differencesSection(result),
@@ -119,16 +117,14 @@ export function chartSection(entries: readonly Entry[]): Block {
  * The changes that have an interval. The phases of the write outage are listed only to explain a change of it: among so
  * many intervals, one often excludes zero by chance.
  */
-function listChanges({
-  changes,
-  measure: total,
-}: Pick<CellComparison, 'changes' | 'measure'>): (Shift & { measure: Measure })[] {
-  const hasChanged = changes[total] !== undefined && excludesZero(changes[total].interval);
-  const measures: readonly Measure[] = hasChanged ? MEASURES : ['harmlessCut', 'writeOutage', 'downtime', 'rejoin'];
-  return measures.flatMap((measure) => {
-    const change = changes[measure];
-    return change?.interval.low == null ? [] : [{ ...change, measure }];
-  });
+function listChanges(compared: Compared): (Shift & { measure: Measure })[] {
+  const total = findJudgedChange(compared);
+  const parts = total && excludesZero(total.interval) ? PHASES : (['rejoin'] as const);
+  const all = [
+    { change: total, measure: compared.medians?.measure ?? compared.measure },
+    ...parts.map((measure) => ({ change: compared.changes[measure], measure })),
+  ];
+  return all.flatMap(({ change, measure }) => (change?.interval.low == null ? [] : { ...change, measure }));
 }
 
 function effectsOf(result: CampaignResult): Block {
@@ -175,9 +171,11 @@ function comparisonOf(result: CampaignResult): Block {
   ];
 }
 
-const OF_PARTS =
-  'A part counts only while writes were down, and the medians of the parts need not add up to that of the outage. ' +
-  'rounds.csv has the whole of each phase, from the fault on.';
+const OF_PARTS: Text = [
+  'A part counts only while writes were down, and the medians of the parts need not add up to that of the outage. ',
+  { text: 'rounds.csv', href: 'rounds.csv', markdownHref: null },
+  ' has the whole of each phase, from the fault on.',
+];
 
 /** A prediction is of the whole phase. It says nothing about a part that is shorter than that by more than this. */
 const SAME_MS = 500;

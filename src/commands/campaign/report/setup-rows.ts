@@ -35,6 +35,7 @@ function nameFiles({ campaign, cell }: Entry): string {
 
 function describeCluster({ cell: { setup, settings, chosen } }: Entry): string {
   return [
+    setup?.scope !== undefined && `a copy of ${setup.scope} in containers`,
     setup && formatCount(setup.nodes, 'Patroni node'),
     setup?.dcs && formatCount(setup.dcs.members, `${setup.dcs.title} member`),
     // The matrix has named it already.

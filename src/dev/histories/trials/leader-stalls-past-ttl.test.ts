@@ -14,7 +14,7 @@ describe('a leader that is frozen for longer than ttl, and is expected to stay',
   });
 
   it('shows the writes that hung at that moment apart from the errors that came later', () => {
-    expect(findRow('clients')).toMatch(/^\d+ writes wait.*; later, 1680 /);
+    expect(findRow('clients')).toMatch(/^\d+ writes wait.*; later, 212 /);
   });
 
   it("does not quote vip-manager's periodic status", () => {

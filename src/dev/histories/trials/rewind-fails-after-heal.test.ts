@@ -5,7 +5,7 @@ import { readStoredRun } from '../stored-run.js';
 
 // One host had all nodes, so only the heal ended the outage. Then pg_rewind failed at the socket in the data directory.
 const { scenario, events } = readStoredRun('trials/rewind-fails-after-heal');
-const { causes = [], nodeErrors, seen = [], notTested = [], timings } = judge(scenarioSchema.parse(scenario), events);
+const { causes = [], nodeErrors, seen = [], notTested = [] } = judge(scenarioSchema.parse(scenario), events);
 
 it('does not explain an outage by an error that began after it', () => {
   expect(nodeErrors).toMatchObject([{ node: 'patroni1', cannotStart: true }]);
@@ -22,5 +22,4 @@ it('lists a weakness as seen if a node has logged it, although the wait for that
 
 it('does not blame the ttl for the time in which the only member of the DCS was dead', () => {
   expect(causes[0]?.timeSpent).toBeUndefined();
-  expect(timings.dominant?.sentence).toMatch(/no quorum for 9[45]\.\d s/);
 });

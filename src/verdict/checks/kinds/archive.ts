@@ -43,7 +43,7 @@ export const archive = defineCheck({
     const writes = facts.allWrites.acks.filter((ack) => rows.has(ack));
     const reason =
       describeShortfall(wanted[wrong.key], { count: rows.count, noun: wrong.noun }) ??
-      `the restored archive ${wrong.verb} ${plural(rows.count, 'row')} that ${wrong.which}${describeWrites(writes)}`;
+      `the restored archive ${wrong.verb} ${plural(rows.count, 'row')} that ${wrong.which}${describeWrites(writes, facts)}`;
     return fail(expected, measured, reason, [id, ...firstIds(writes)]);
   },
 });

@@ -3,13 +3,13 @@ import { findMistakeBehind } from '../mistakes.js';
 import { defineCheck, fail } from '../check.js';
 import { formatList } from '../../../core/words.js';
 
-const EXPECTED = 'the nodes form one cluster';
+const EXPECTED = 'one cluster that applications can use';
 
 /** Whether the user's configuration made a cluster at all. */
 export const clusterForms = defineCheck({
   name: 'cluster-forms',
   label: 'cluster forms',
-  failureSummary: 'the nodes formed no cluster',
+  failureSummary: 'there was no working cluster',
   harm: 'no-cluster',
   rank: 20,
   tags: ['before-load'],
@@ -27,6 +27,6 @@ export const clusterForms = defineCheck({
       ...(primaries.length > 1 ? [`${formatList(primaries)} were primaries at the same time.`] : []),
       describeProblems(located),
     ];
-    return fail(EXPECTED, 'they did not', reasons.join(' ').trim() || 'the nodes formed no cluster', []);
+    return fail(EXPECTED, 'none', reasons.join(' ').trim() || 'the nodes formed no cluster', []);
   },
 });

@@ -4,7 +4,7 @@ import type { EffectiveConfig, Write } from '../../../history/events.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { lsnBytes } from '../../../core/lsn.js';
 import { distinctNodes } from '../../measure/events/nodes.js';
-import { defineCheck, formatWhen, fail, inconclusive, judgeCount, leaderUnread, pass, type Finding } from '../check.js';
+import { defineCheck, fail, inconclusive, judgeCount, leaderUnread, pass, type Finding } from '../check.js';
 import { formatLossSpan, measureLossSpanMs } from '../../measure/writes/loss-span.js';
 import { describeUnsynced } from '../../measure/writes/power-loss.js';
 import { wasFailoverManual } from '../../measure/failover/manual-failover.js';
@@ -15,6 +15,7 @@ import { formatList } from '../../../core/words.js';
 import { firstIds } from '../../measure/events/first-ids.js';
 import { isLostWithSite, expectedOf } from '../../measure/writes/expected-loss.js';
 import { findMax } from '../../../core/extremes.js';
+import { formatWhen } from '../../measure/events/fault-clock.js';
 
 /** Acknowledged writes that the final leader does not have. */
 export const lostWrites = defineCheck({
@@ -149,7 +150,7 @@ function describeLoss(analysis: Analysis): string {
     ? 'in spite of synchronous_mode'
     : 'asynchronous replication';
   const mode = facts.config ? ` (${replication})` : '';
-  const when = formatWhen(first.t, last.t);
+  const when = formatWhen(facts, first.t, last.t);
   const them = lost.length === 1 ? 'it' : 'them';
   const stale = new Set(analysis.splitBrain.all.stale.map(({ id }) => id));
   const late = lost.filter(({ id }) => stale.has(id)).length;

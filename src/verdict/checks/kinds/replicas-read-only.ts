@@ -1,11 +1,12 @@
 import { READ_ONLY } from '../../../core/sqlstates.js';
-import { formatDuration, plural } from '../../../core/units.js';
+import { plural } from '../../../core/units.js';
 import type { DirectWrite } from '../../../history/events.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { holderAt } from '../../measure/failover/leader.js';
 import { fail, inconclusive, pass, type Finding } from '../check.js';
 import { formatList } from '../../../core/words.js';
 import { firstIds } from '../../measure/events/first-ids.js';
+import { formatWhen } from '../../measure/events/fault-clock.js';
 
 const EXPECTED = 'every node but the leader refuses writes (25006)';
 
@@ -22,7 +23,7 @@ export function judgeReplicas(analysis: Analysis): Finding {
   if (first) {
     const own = taken.filter(({ target }) => target === first.target);
     const measured = `${first.target} took ${plural(own.length, 'write')}`;
-    const reason = `${measured} while another node was the leader, the first at ${formatDuration(first.t)}`;
+    const reason = `${measured} while another node was the leader, the first ${formatWhen(facts, first.t)}`;
     return fail(EXPECTED, measured, reason, firstIds(own));
   }
   const refusals = facts.directWrites.filter(({ code }) => code === READ_ONLY);

@@ -5,18 +5,10 @@ import type { Analysis } from '../../measure/analysis.js';
 import type { ConsumerFacts } from '../../measure/writes/consumers.js';
 import { distinctNodes } from '../../measure/events/nodes.js';
 import type { RowDifference } from '../../measure/writes/row-difference.js';
-import {
-  defineCheck,
-  formatWhen,
-  describeShortfall,
-  fail,
-  inconclusive,
-  leaderUnread,
-  pass,
-  type Finding,
-} from '../check.js';
+import { defineCheck, describeShortfall, fail, inconclusive, leaderUnread, pass, type Finding } from '../check.js';
 import { formatList } from '../../../core/words.js';
 import { firstIds } from '../../measure/events/first-ids.js';
+import { formatWhen } from '../../measure/events/fault-clock.js';
 
 type Difference = NonNullable<ConsumerFacts['difference']>;
 type Wanted = Readonly<Record<'missed' | 'doubled' | 'ahead', Comparison>>;
@@ -89,7 +81,7 @@ function violationsOf(
   const [missedWrites, aheadWrites] = [writesOf(missed), writesOf(ahead)];
   const subject = stuck === null ? node : `${node} is stuck: ${stuck}. It`;
   compare(wanted.missed, missed.count, 'missed row', {
-    text: `${subject} misses ${plural(missed.count, 'row')} that the leader has${describeWrites(missedWrites)}`,
+    text: `${subject} misses ${plural(missed.count, 'row')} that the leader has${describeWrites(missedWrites, facts)}`,
     writes: missedWrites,
   });
   compare(wanted.doubled, doubled, 'doubled row', {
@@ -97,16 +89,16 @@ function violationsOf(
     writes: [],
   });
   compare(wanted.ahead, ahead.count, 'surplus row', {
-    text: `${node} has ${plural(ahead.count, 'row')} that the cluster lost${describeWrites(aheadWrites)}`,
+    text: `${node} has ${plural(ahead.count, 'row')} that the cluster lost${describeWrites(aheadWrites, facts)}`,
     writes: aheadWrites,
   });
   return found;
 }
 
-/** ", acknowledged by patroni2 between 31.1 s and 32.4 s"; empty where no write that was acknowledged is among them. */
-export function describeWrites(writes: readonly Write[]): string {
+/** ", acknowledged by patroni2 1.10 s after the fault"; empty where no write that was acknowledged is among them. */
+export function describeWrites(writes: readonly Write[], facts: Analysis['facts']): string {
   const [first, last] = [writes[0], writes.at(-1)];
   if (!first || !last) return '';
   const nodes = formatList(distinctNodes(writes, ({ node }) => node).sort());
-  return `, acknowledged by ${nodes} ${formatWhen(first.t, last.t)}`;
+  return `, acknowledged by ${nodes} ${formatWhen(facts, first.t, last.t)}`;
 }

@@ -10,12 +10,16 @@ import { listRestarts } from '../../measure/events/restarts.js';
 import { listLogged } from '../../measure/logs/quotes.js';
 import { TIMEOUT } from '../../measure/outage/outage.js';
 import { findAnswer, HANG_MS, isErrorOfRunningServer, isWithin, type Answer } from './answers.js';
-import { findLastCycle, isSilent, type State } from './state.js';
+import { findLastCycle, identifyError, isSilent, type State } from './state.js';
+import { findFaultMs } from '../../measure/events/fault-clock.js';
+import { listFailedWrites } from '../../measure/outage/write-outage.js';
 
 /** The state at one moment of an outage, as run.json has it. */
 export interface SeenState {
-  /** Since the outage began. */
+  /** Since the fault. */
   afterMs: number;
+  /** The miss is no outage of the load, and its finding has the reason. Texts of one line do without this state. */
+  isAside?: true;
   /** `of` is the leader key, a node, a router, the clients … A minor row only follows from the others. */
   rows: { of: string; text: string; isMinor?: true }[];
 }
@@ -40,7 +44,7 @@ const STANDBY_NAMES = 'parameter "synchronous_standby_names"';
 const SILENT = "no answer from Patroni's API";
 
 export function describeState(state: State): SeenState {
-  const { holder, leader, atMs, outage, use, answer, mostFailed } = state;
+  const { facts, holder, leader, atMs, use, answer, mostFailed } = state;
   // Without a node that takes writes, no router can serve a client.
   const isDown = use === 'write' && answer !== undefined && answer.kind !== 'writes';
   const rows: Rows = [
@@ -54,7 +58,7 @@ export function describeState(state: State): SeenState {
     ['in force', describeFaults(state), true],
   ];
   return {
-    afterMs: Math.round(atMs - outage.fromMs),
+    afterMs: Math.max(0, Math.round(atMs - findFaultMs(facts))),
     rows: rows.flatMap(([of, text, isMinor]) => (text ? { of, text, ...(isMinor && { isMinor }) } : [])),
   };
 }
@@ -101,8 +105,12 @@ function describeSyncKey(state: State): string | undefined {
 /** Without synchronous_mode there is no sync key, and commits wait for the standbys that were named by hand. */
 function describeNamedStandbys(state: State): string | undefined {
   if (state.answer?.kind !== 'commits-hang' || findSyncKey(state.facts, state.atMs)?.leader) return undefined;
-  const value = findStandbyNames(state);
-  return value && `synchronous_standby_names is “${value}”`;
+  const { facts, analysis } = state;
+  const isAsWritten = !listChangedParameters(analysis).includes('synchronous_standby_names');
+  const value =
+    findStandbyNames(state) ?? (isAsWritten ? facts.config?.free?.['postgresql.synchronous_standby_names'] : undefined);
+  const mode = facts.config?.patroni.synchronousMode === false ? ', and synchronous_mode is off' : '';
+  return value && `synchronous_standby_names is “${value}”${mode}`;
 }
 
 /** The value that the leader's PostgreSQL has logged last; undefined if it may have changed without a line. */
@@ -122,8 +130,8 @@ function hasStoppedReplay({ facts, atMs }: State, node: string): boolean {
 
 /** Writes need only the holder of the key. Without one, and for reads, every node matters. */
 function describeNodes(state: State): Rows {
-  const { facts, holder, use } = state;
-  const nodes = holder && use === 'write' ? [holder] : facts.patroniNodes;
+  const { facts, holder, use, isOfAllNodes } = state;
+  const nodes = holder && use === 'write' && !isOfAllNodes ? [holder] : facts.patroniNodes;
   return [...Map.groupBy(nodes, (node) => describeNode(state, node))].map(([text, same]) =>
     joinNames(same, 'nodes', text),
   );
@@ -166,17 +174,19 @@ function listDecisions(state: State, node: string): string[] {
 }
 
 function describeLag({ facts, leader, atMs }: State, node: string): string {
-  const [ahead, own] = [leader, node].map((name) =>
-    lsnBytes(facts.probesByNode.get(name)?.findLast(({ t, outcome }) => t <= atMs && outcome === 'ok')?.lsn),
+  const [ofLeader, probe] = [leader, node].map((name) =>
+    facts.probesByNode.get(name)?.findLast(({ t, outcome }) => t <= atMs && outcome === 'ok'),
   );
-  return ahead && own && ahead > own ? `, ${formatBytes(ahead - own)} behind ${leader}` : '';
+  const [ahead, own] = [lsnBytes(ofLeader?.lsn), lsnBytes(probe?.lsn)];
+  const lag = ahead && own && ahead > own ? `, ${formatBytes(ahead - own)} behind ${leader}` : '';
+  return `${lag}${probe && probe.walReceiver !== 'streaming' ? ', and does not stream' : ''}`;
 }
 
 /** A pooler and a list of hosts show nothing of their own. The clients' error tells of them. */
 function describeRouters(state: State): Rows {
-  const { facts, servers, routersDown, holder, use, atMs, outage } = state;
-  const describeSince = (t: number): string =>
-    t > outage.fromMs ? `, since ${formatDuration(t - outage.fromMs)}` : '';
+  const { facts, servers, routersDown, holder, use, atMs } = state;
+  const faultMs = findFaultMs(facts);
+  const describeSince = (t: number): string => (t > faultMs ? `, since ${formatDuration(t - faultMs)}` : '');
   const describeView = (own: State['servers']): string => {
     const up = own.filter((one) => one.up).map(({ server, t }) => `${server} is UP${describeSince(t)}`);
     const down = own.filter((one) => !one.up && (use === 'read' || one.server === holder));
@@ -186,7 +196,8 @@ function describeRouters(state: State): Rows {
     const { rwCheck, roCheck } = facts.config?.haproxy ?? {};
     const check = use === 'write' ? rwCheck : roCheck;
     const asked = check && down.some(({ detail }) => detail.includes('L7')) ? ` for ${check}` : '';
-    return [up.join('; ') || `no server is UP${asked}`, ...checks].join('; ');
+    const passed = check && use === 'read' ? ` (check ${check})` : '';
+    return [up.length > 0 ? up.join('; ') + passed : `no server is UP${asked}`, ...checks].join('; ');
   };
   const views = Map.groupBy([...Map.groupBy(servers, ({ proxy }) => proxy)], ([, own]) => describeView(own));
   const moves = facts.vipMoves.filter(({ t }) => t <= atMs);
@@ -219,7 +230,11 @@ function describeClients({ facts, use, failed, mostFailed, atMs }: State): strin
   if (code === undefined || mostFailed.length < waiting.length) return hang;
   const error =
     code === TIMEOUT ? `no answer${stage === 'connect' ? ' while connecting' : ''}` : `“${message ?? code}”`;
-  const failures = `${mostFailed.length} of ${plural(failed.length, `failed ${use}`)} got ${error}`;
+  const all = use === 'write' ? listFailedWrites(facts) : failed;
+  const [kind] = mostFailed.map(identifyError);
+  const { length } = all.filter((one) => identifyError(one) === kind);
+  // While the load's sessions hang, only the attempts that look for the end of the outage fail.
+  const failures = `${length > 0 ? `${length} of ${plural(all.length, `failed ${use}`)}` : 'new sessions'} got ${error}`;
   // The failures are those of a longer time, so they may all have come after the moment.
   if (mostFailed.some(({ t }) => t <= atMs)) return failures;
   return hang ? `${hang}; later, ${failures}` : `later, ${failures}`;

@@ -25,6 +25,8 @@ import { explainRefusal, findRefusedStep } from './refusals.js';
 import type { Remedy } from './remedy.js';
 import { showOutage, type Shown } from './show-outage.js';
 import { isByRule, STATE_REMEDIES } from './state-remedies.js';
+import { findMistake } from '../../checks/files-say.js';
+import { showState } from './show-state.js';
 
 /** What the run saw of a failed check, beyond what that has measured, and what to do about it. */
 export interface Diagnosis {
@@ -77,7 +79,19 @@ export function diagnose(analysis: Analysis, check: Check, failed: readonly stri
     (remedy) => remedy.checks.some((name) => name === check.name) && remedy.when(analysis),
   );
   const hasError = analysis.nodeErrors.some((error) => check.evidence.includes(error.event) && isQuotable(error));
-  return { ...diagnosis, remedies: [...remedies, ...diagnosis.remedies], ...(hasError && { isComplete: true }) };
+  const whole = { ...diagnosis, remedies: [...remedies, ...diagnosis.remedies], ...(hasError && { isComplete: true }) };
+  return whole.shown || whole.isOfOutage ? whole : addState(whole, check, analysis);
+}
+
+/** Beside a reason, the state takes only the room that is left. A loss has its reason, and often its line too. */
+function addState(diagnosis: Diagnosis, check: Check, analysis: Analysis): Diagnosis {
+  const mistake = findMistake(check.name, analysis);
+  const isLoss = check.name === 'lost-writes';
+  const state = mistake && isLoss ? undefined : showState(check, analysis);
+  if (!state) return diagnosis;
+  const hasReason = isLoss || mistake !== undefined || diagnosis.isComplete === true || diagnosis.sentences.length > 0;
+  const rows = state.rows.map(({ of, text }) => ({ of, text, ...(hasReason && { isMinor: true as const }) }));
+  return { ...diagnosis, shown: { state: { ...state, rows, isAside: true } } };
 }
 
 function chooseDiagnosis(name: string): Diagnose | undefined {

@@ -23,6 +23,8 @@ export interface Moment {
   /** The part of the outage that the moment stands for. It ends before the heal. */
   time: Interval;
   atMs: number;
+  /** The miss is not about the holder of the leader key alone. */
+  isOfAllNodes?: boolean;
 }
 
 /** What each observer saw at that moment. Nothing in it is inferred. */
@@ -73,9 +75,13 @@ export function readState(moment: Moment): State {
       .flatMap((own) => findLastStatus(own) ?? [])
       .filter(({ proxy }) => !isDown(proxy)),
     failed,
-    mostFailed: findMostFrequent(failed, ({ code, message = '' }) => `${code} ${fingerprintError(message)}`),
+    mostFailed: findMostFrequent(failed, identifyError),
     faults: listFaultsInForce(analysis, atMs),
   };
+}
+
+export function identifyError({ code, message = '' }: Write | Read): string {
+  return `${code} ${fingerprintError(message)}`;
 }
 
 /** A proxy also reports a server anew when only its checks change, as in HAProxy's "UP 1/2" on the way down. */

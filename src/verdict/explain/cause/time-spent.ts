@@ -14,6 +14,7 @@ import { subtract, type OutageRecord } from '../../measure/outage/record.js';
 import type { Timer } from '../../measure/outage/timers.js';
 import { listShares } from '../../model/terms.js';
 import { HANG_MS, isWithin } from './answers.js';
+import { describeValue } from '../replaced-timers.js';
 
 /** A part of an outage, as run.json has it. */
 export interface TimeSpent {
@@ -79,7 +80,7 @@ export function divideOutage(record: OutageRecord, analysis: Analysis): Stretch[
     // A router's checks begin with the leader key, and so run beside the promotion.
     ...(waitsForHeal ? [] : ran.filter(({ timer }) => timer?.isOfRouter)),
     ...(isOfWrites ? listKeySpans(record, analysis) : []),
-    { fromMs: -Infinity, toMs: Infinity, of: 'unexplained' },
+    { fromMs: -Infinity, toMs: Infinity, of: (isOfWrites && describeDemotion(record, analysis)) || 'unexplained' },
   ];
   const unused = new Map(listShares(timers, ({ unusedMs }) => unusedMs));
   let left = subtract(record.parts, { fromMs: end && 'healMs' in end ? end.healMs : Infinity, toMs: Infinity });
@@ -140,6 +141,13 @@ function listNodeSpans(outage: Interval, { facts, failovers }: Analysis): Span[]
   return [...promotions, ...restarts, ...shutdowns];
 }
 
+/** Names an outage that began with a demotion, and in which no other node took over. */
+function describeDemotion({ fromMs }: Interval, { facts, leadership }: Analysis): string | undefined {
+  const start = { fromMs: fromMs - HANG_MS, toMs: fromMs + HANG_MS };
+  const demotion = facts.logs.find((log) => log.tag === 'demoting' && isWithin(log, start));
+  return demotion && leadership.change === null ? `${demotion.node} had demoted itself` : undefined;
+}
+
 function listKeySpans(outage: OutageRecord, { facts: { leaderKeys }, failovers }: Analysis): Span[] {
   const free = leaderKeys.flatMap(({ op, t }, index) =>
     op === 'delete' ? { fromMs: t, toMs: leaderKeys[index + 1]?.t ?? Infinity, of: 'no node had the leader key' } : [],
@@ -155,10 +163,14 @@ function listKeySpans(outage: OutageRecord, { facts: { leaderKeys }, failovers }
 }
 
 /** Gives a part its timer's settings, with their values and the user's lines. */
-export function summarizeStretch({ of, times, timer, unusedMs }: Stretch, { facts, scenario }: Analysis): TimeSpent {
+export function summarizeStretch({ of, times, timer, unusedMs }: Stretch, analysis: Analysis): TimeSpent {
+  const { facts, scenario } = analysis;
   const ms = Math.round(totalOf(times));
   if (!timer) return { of, ms };
-  const settings = timer.settings.map((one) => [one.name, formatValue(one, facts.config)].filter(Boolean).join(' '));
+  const settings = timer.settings.map((one) => {
+    const value = formatValue(one, facts.config);
+    return value === undefined ? one.name : `${one.name} ${describeValue(analysis, one.name, value)}`;
+  });
   const lines = timer.settings.map((one) => {
     const set = scenario.userOptions?.set?.find((pair) => pair.startsWith(`${one.name}=`));
     return set === undefined ? findSettingLines(scenario.filesSay, one) : [`--set ${set}`];

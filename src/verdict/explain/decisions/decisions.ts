@@ -6,9 +6,12 @@ import { chooseExcerpt, type Excerpt } from './excerpt.js';
 import { findStepsTime, listNewLines, RARE } from '../../measure/logs/new-lines.js';
 import { foldLoops, listLogged, omitOrigin, type Logged, type Quote } from '../../measure/logs/quotes.js';
 import type { Interval } from '../../../core/interval.js';
+import { findFaultMs } from '../../measure/events/fault-clock.js';
 
 /** What each node logged from the first step on, as Patroni and PostgreSQL worded it. */
 export interface Decisions extends Interval {
+  /** The moment from which a result counts its times. */
+  faultMs: number;
   nodes: NodeDecisions[];
   /** Absent if no expectation was missed. */
   excerpt?: Excerpt;
@@ -64,6 +67,7 @@ export function collectDecisions(analysis: Analysis, missed: readonly Check[], c
   const overflows = facts.logOverflows.map(({ node, t }) => ({ node, fromMs: t }));
   return {
     ...time,
+    faultMs: findFaultMs(facts),
     nodes,
     ...(excerpt && { excerpt }),
     ...(facts.logMessages.length > 0 && { hasAllLevels: true }),

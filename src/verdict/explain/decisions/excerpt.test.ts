@@ -135,7 +135,7 @@ describe('the excerpt', () => {
   });
 
   it('takes at most 8 lines of a terminal', () => {
-    const many = 'g h i j k l m n o p q r'.split(' ').map((letter) => log(AT.killed + 100, `${letter} `.repeat(140)));
+    const many = 'g h i j k l m n o p q r'.split(' ').map((letter) => log(AT.killed + 100, `${letter} `.repeat(80)));
     const lines = listExcerptLines(judgeWith(many)).flatMap((text) => wrap(text, 68));
     expect(lines.length).toBeGreaterThan(5);
     expect(lines.length).toBeLessThanOrEqual(8);

@@ -9,6 +9,7 @@ import { omitOrigin, type Quote } from '../../measure/logs/quotes.js';
 import { listRelatedSettings, quoteSettings, type QuotedSetting } from './settings.js';
 import type { Interval } from '../../../core/interval.js';
 import { findMax } from '../../../core/extremes.js';
+import { READ_ONLY_ERROR } from '../../measure/outage/recovery.js';
 
 /** What is new in the logs, from the first step until the last expectation was missed. */
 export interface Excerpt extends Interval {
@@ -29,6 +30,8 @@ export interface ExcerptLine extends Quote {
   settings?: QuotedSetting[];
   /** A cause quotes it already, so only its settings remain to be shown. */
   isInCause?: true;
+  /** No new error of any node was repeated more often, and no cause quotes one. Every room shows it. */
+  isMostRepeated?: true;
   /** Healthy failovers, restarts or reloads have such lines too, so only a page shows it. */
   isRoutine?: true;
 }
@@ -39,6 +42,8 @@ interface Candidate {
 }
 
 const MOST_LINES = 10;
+/** One retry logs an error twice. */
+const LEAST_REPEATS = 3;
 /** A line that most healthy failovers have stays below this score, unless it came with the change. */
 const LEAST_SCORE = 0.3;
 /** Beside a much better line, a weak one only takes the reader's time. */
@@ -91,7 +96,10 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
     score: scoreLine(facts, line, misses) * (firsts.has(line) ? BEGINS_BURST : 1),
   }));
   const isInCause = ({ message }: NewLine): boolean => cause.includes(`${message}”`);
-  const picked = pickLines(dropWeak(candidates, isInCause));
+  const best = pickLines(dropWeak(candidates, isInCause));
+  const error = fresh.some(isInCause) ? undefined : findMostRepeatedError(facts, fresh, misses);
+  const repeated = error && (best.find((line) => saysTheSame(line, error)) ?? error);
+  const picked = repeated && !best.includes(repeated) ? [...best, repeated] : best;
   const news = listNews(facts, picked, misses);
   const lines = picked
     .map((line, index): ExcerptLine => {
@@ -102,7 +110,9 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
         ...quote,
         ...(settings.length > 0 && { settings }),
         ...(isInCause(line) && { isInCause: true }),
-        ...(picked.length > 1 && !news.includes(line) && { isRoutine: true }),
+        ...(line === repeated
+          ? { isMostRepeated: true }
+          : picked.length > 1 && !news.includes(line) && { isRoutine: true }),
       };
     })
     .sort((a, b) => a.fromMs - b.fromMs || a.line - b.line);
@@ -110,9 +120,22 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
     node,
     quotes: lines
       .filter((line) => line.node === node && !line.isInCause)
-      .map(({ node: _node, rank: _rank, settings: _settings, isRoutine: _isRoutine, ...quote }) => quote),
+      .map(
+        ({ node: _node, rank: _rank, settings: _settings, isRoutine: _isRoutine, isMostRepeated: _is, ...quote }) =>
+          quote,
+      ),
   }));
   return { check: first.check, ...time, ...(first.change && { change: first.change }), nodes, lines };
+}
+
+/** The state already tells of a DCS that fails, and of writes that reach a replica. */
+function findMostRepeatedError(facts: Facts, lines: readonly NewLine[], misses: readonly Miss[]): NewLine | undefined {
+  const lacksDcs = ({ node, program }: NewLine): boolean =>
+    program === 'patroni' && lines.some((one) => one.node === node && one.isOfDcs);
+  return lines
+    .filter((line) => line.level === 'error' && line.count >= LEAST_REPEATS && !isOfFigures(line))
+    .filter((line) => !lacksDcs(line) && !READ_ONLY_ERROR.test(line.message) && !isRoutine(facts, line, misses))
+    .sort((a, b) => b.count - a.count)[0];
 }
 
 function isOfOwnFault({ injections }: Analysis, { node, message, fromMs, toMs }: NewLine): boolean {

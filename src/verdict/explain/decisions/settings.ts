@@ -6,6 +6,7 @@ import type { Facts } from '../../measure/events/facts.js';
 import { formatBytes } from '../../../core/units.js';
 import type { Logged } from '../../measure/logs/quotes.js';
 import { parseIfJson } from '../../../core/json.js';
+import { describeValue } from '../replaced-timers.js';
 
 /** A limit or a timer that a quoted line is about, as it was in force when the line was logged. */
 export interface QuotedSetting {
@@ -22,15 +23,18 @@ export function listRelatedSettings(message: string): LoggedSetting[] {
 }
 
 /** The settings that a line is about. One whose value the history does not show is left out. */
-export function quoteSettings({ facts, scenario }: Analysis, line: Line): QuotedSetting[] {
+export function quoteSettings(analysis: Analysis, line: Line): QuotedSetting[] {
+  const { facts, scenario } = analysis;
   return listRelatedSettings(line.message).flatMap((setting) => {
     const { name, program } = setting;
     const findValue = (ms: number): string | undefined =>
       program === 'patroni' ? findPatroniValue(facts, setting, ms) : findParameter(facts, name, { ...line, toMs: ms });
     const value = findValue(line.toMs);
-    const at = value === findValue(facts.load.fromMs) ? scenario.filesSay?.settingLines?.[name] : undefined;
     // A limit that is off explains nothing.
-    return value === undefined || value === '-1' ? [] : [{ name, value, ...(at && { at }) }];
+    if (value === undefined || value === '-1') return [];
+    if (value !== findValue(facts.load.fromMs)) return [{ name, value }];
+    const at = scenario.filesSay?.settingLines?.[name];
+    return [{ name, value: describeValue(analysis, name, value), ...(at && { at }) }];
   });
 }
 

@@ -5,7 +5,7 @@ import { describeClient, type ClientOutcome } from '../../measure/routes/clients
 import type { RunResult } from '../run-result.js';
 import { findClientEnd, findRouteEnd } from '../outage-end.js';
 import { isStillDown } from '../../measure/outage/record.js';
-import { findEndlessWait, findLoadWorstCase } from '../load-outages.js';
+import { describeLoadWorstCase, findEndlessWait, findLoadWorstCase } from '../load-outages.js';
 
 /** An outage in words: as the sentence of a heading, and as the figure of a row. */
 export interface Told {
@@ -53,9 +53,10 @@ export function tellWrites(result: RunResult): ToldWrites | undefined {
           ? [`${UNTIL_HEAL}, and were down for ${length}`, `${length}, until the fault was healed`]
           : [`${isPause ? 'paused' : 'were down'} for ${length}`, length];
   const hasOthers = count > 1 && totalMs - longestMs >= SHORT_PAUSE_MS;
-  const worst = findEndlessWait(result)
-    ? { text: 'at worst without end', isDeciding: true }
-    : describeWorstCase(lengthMs, findLoadWorstCase(result)?.outageMs, limitMs);
+  const worstMs = findEndlessWait(result) ? Infinity : (findLoadWorstCase(result)?.outageMs ?? 0);
+  const text = describeLoadWorstCase(result, lengthMs);
+  const isDeciding = worstMs === Infinity || (limitMs !== undefined && lengthMs <= limitMs && worstMs > limitMs);
+  const worst: ToldWrites['worst'] = text === undefined ? {} : { text, isDeciding };
   const busy = timings.isMachineBusy && count > 0 ? ' on a busy machine' : '';
   const isUsers = limitMs === userOptions?.rtoMs;
   const isAllowed = Boolean(end) && hasPassed && limitMs !== undefined && !isUsers;
@@ -83,11 +84,6 @@ export function tellClient(client: ClientOutcome, { outages, userOptions }: RunR
   const measured = lengthMs === 0 ? 'never down' : `down for ${end ? 'at least ' : ''}${formatDuration(lengthMs)}`;
   const happened = `${end ? `${UNTIL_HEAL}, and ` : ''}was ${measured}`;
   return { sentence: `${subject} ${happened}.${describeLimit(userOptions?.rtoMs, true)}`, measured };
-}
-
-function describeWorstCase(measuredMs: number, worstMs: number | undefined, limitMs = Infinity): ToldWrites['worst'] {
-  if (worstMs === undefined || formatDuration(worstMs) === formatDuration(measuredMs)) return {};
-  return { text: `at worst ${formatDuration(worstMs)}`, isDeciding: measuredMs <= limitMs && worstMs > limitMs };
 }
 
 function describeLimit(limitMs: number | undefined, isUsers: boolean): string {

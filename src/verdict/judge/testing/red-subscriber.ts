@@ -88,7 +88,8 @@ export const SUBSCRIBER: RedCase[] = [
     scenario: LOSSY,
     history: () => withSubscriber({ rows: withLost }, 20),
     verdict: 'fail',
-    reason: /^Subscriber has 20 rows that the cluster lost, acknowledged by patroni1 between 9\.80 s and 9\.99 s\.$/,
+    reason:
+      /^Subscriber has 20 rows that the cluster lost, acknowledged by patroni1 between 200 ms and 10 ms before the fault\.$/,
   },
   {
     what: 'rows missed by one that is not connected',

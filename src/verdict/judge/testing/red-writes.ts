@@ -23,14 +23,14 @@ export const WRITES: Record<string, RedCase[]> = {
       what: 'one write lost',
       history: () => kill({ lost: 1 }),
       verdict: 'fail',
-      reason: /acknowledged it at 9\.99 s \(/,
+      reason: /acknowledged it 10 ms before the fault \(/,
     },
     {
       what: '37 writes lost',
       history: () => kill({ lost: 37 }),
       verdict: 'fail',
       reason: new RegExp(
-        '^37 acknowledged writes are missing: patroni1 acknowledged them between 9\\.63 s and 9\\.99 s ' +
+        '^37 acknowledged writes are missing: patroni1 acknowledged them between 370 ms and 10 ms before the fault ' +
           '\\(asynchronous replication\\), and patroni2 was promoted without ' +
           'them\\.$',
       ),

@@ -24,8 +24,7 @@ describe('the failovers of a run', () => {
   it('are none where the leader stayed, and the one that timings tells of where it changed once', () => {
     expect(judge(STEADY_SCENARIO, steady().events()).failovers).toEqual([]);
     const { failovers, timings, leader } = judge(scenario(), leaderKill().events());
-    const { writeOutageMs, writeOutage, writeOutagePredicted, writeOutageBetween, milestones, phases, dominant } =
-      timings;
+    const { writeOutageMs, writeOutage, writeOutagePredicted, writeOutageBetween, milestones, phases } = timings;
     const { before: leaderBefore, after: leaderAfter, timelineBefore, timelineAfter } = leader;
     const expected = {
       writeOutageMs,
@@ -34,7 +33,6 @@ describe('the failovers of a run', () => {
       writeOutageBetween,
       milestones,
       phases,
-      dominant,
     };
     expect(failovers).toEqual([{ leaderBefore, leaderAfter, timelineBefore, timelineAfter, ...expected }]);
   });
@@ -58,7 +56,6 @@ describe('the failovers of a run', () => {
       expect(times).toEqual(at);
       expect(failover?.writeOutage).toEqual({ fromMs: at.killed - 10, toMs: at.firstAck });
       expect(failover?.phases.detection).toMatchObject({ measuredMs: at.keyGone - at.killed, predictedMaxMs: 20_500 });
-      expect(failover?.dominant?.phase).toBe('detection');
     }
     expect(first).toMatchObject({
       leaderBefore: 'patroni1',
@@ -128,7 +125,6 @@ describe('the failovers of a run', () => {
     expect(timings).toMatchObject({ writeOutageMs: null, writeOutages: { count: 2 } });
     expect(headline).toMatch(/when the run ended.* at least 21\.1 s/);
     expect([timings.milestones.T1?.atMs, timings.milestones.T8?.atMs]).toEqual([AT.killed - 10, AT.firstAck]);
-    expect(timings.dominant?.phase).toBe('detection');
     const writeOutage = { fromMs: AT.killed - 10, toMs: AT.firstAck };
     expect(failovers).toMatchObject([{ writeOutageMs: 21_110, writeOutage, milestones: timings.milestones }]);
   });
@@ -169,7 +165,7 @@ describe('the failovers of a run', () => {
 
   it('have no fault where none was in force on the leader that lost the key', () => {
     const second = failoversOf(without('fault', SECOND.killed, SECOND.killed - 50, 55_600, 55_800))[1];
-    expect(second).toMatchObject({ leaderAfter: 'patroni3', phases: {}, dominant: null, writeOutagePredicted: null });
+    expect(second).toMatchObject({ leaderAfter: 'patroni3', phases: {}, writeOutagePredicted: null });
     expect(second?.milestones).not.toHaveProperty('T0');
   });
 });

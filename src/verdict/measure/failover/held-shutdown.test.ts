@@ -36,10 +36,9 @@ describe('a shutdown that waits for a WAL sender', () => {
     ['SLOT "patroni3" 0/3000000 TIMELINE 1', 'patroni3'],
     ['0/3000000 TIMELINE 1', 'a consumer of its WAL without a known slot'],
   ])('names the consumer of START_REPLICATION %s, and the setting', (statement, consumer) => {
-    const { details, timings } = judged([REQUEST, CHECKPOINTER, ...timeout(statement), END]);
+    const { details } = judged([REQUEST, CHECKPOINTER, ...timeout(statement), END]);
     const cause = `The shutdown of patroni1 waited 19.0 s for ${consumer} to confirm the last WAL; wal_sender_timeout`;
     expect(details).toContain(cause);
-    expect(timings.dominant?.sentence).toContain(`waited for the leader key to go. ${cause}`);
   });
 
   it('names a logical consumer that confirms late, without a timeout', () => {

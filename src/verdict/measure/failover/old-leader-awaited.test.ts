@@ -42,10 +42,6 @@ it('an outage that lasts until the old leader is back is what strict mode with t
     expected: expect.stringContaining('(predicted: synchronous_mode_strict with two members') as string,
   });
   expect(timings.writeOutagePredicted).toEqual({ minMs: 19_000, maxMs: 91_020 });
-  expect(timings.dominant).toEqual({
-    phase: 'client',
-    sentence: expect.stringContaining('synchronous_mode_strict') as string,
-  });
 });
 
 it('an outage that goes on after that is not', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Milestones } from './milestones.js';
-import { longestPhase, phasesOf } from './phases.js';
+import { phasesOf } from './phases.js';
 
 const at = (times: Record<string, number>): Milestones =>
   Object.fromEntries(
@@ -37,8 +37,4 @@ it.each([
 it('are left out where a milestone is missing', () => {
   expect(measured({ T0: 0, T3: 19, T4: 20, T8: 24 })).toEqual({ detection: 19, election: 1 });
   expect(measured({ T3: 19, T4: 20 })).toEqual({});
-});
-it('have a longest one', () => {
-  expect(longestPhase(phasesOf(at({ T0: 0, T3: 19, T4: 20 }), null))).toEqual({ phase: 'detection', ms: 19 });
-  expect(longestPhase({})).toBeNull();
 });

@@ -1,7 +1,7 @@
 import type { Milestones } from './milestones.js';
 import type { Bound, Predictions } from '../../model/predictions.js';
 import type { MilestoneName, PhaseTiming, Timings } from '../results.js';
-import { PHASES, type PhaseName } from '../../model/phases.js';
+import type { PhaseName } from '../../model/phases.js';
 
 /** The milestones at both ends of each phase. The rejoin is measured from the heal and is not among them. */
 const SPANS: readonly [Exclude<PhaseName, 'rejoin'>, MilestoneName, MilestoneName][] = [
@@ -60,14 +60,4 @@ export function timing(
     predictedMaxMs: bound && Number.isFinite(bound.maxMs) ? bound.maxMs : null,
     rule: bound?.rule ?? rule,
   };
-}
-
-/** The longest phase except the rejoin; null where none was measured. */
-export function longestPhase(phases: Phases): { phase: PhaseName; ms: number } | null {
-  let best: { phase: PhaseName; ms: number } | null = null;
-  for (const phase of PHASES) {
-    const ms = phase === 'rejoin' ? undefined : phases[phase]?.measuredMs;
-    if (ms !== undefined && (best === null || ms > best.ms)) best = { phase, ms };
-  }
-  return best;
 }

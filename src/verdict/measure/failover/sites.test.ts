@@ -25,7 +25,6 @@ it('gives the loss of a promotion in writes and seconds, and predicts no outage'
   expect(sitePromotions).toEqual([{ site: 'second-site', atMs: AT.keyTaken, lostWrites: 300, lostMs: 3000 }]);
   expect(details).toMatch(/second site .* 3\.00 s \(300 writes\)/);
   expect(timings.writeOutagePredicted).toBeNull();
-  expect(timings.dominant?.sentence).toContain('until the standby cluster was promoted');
   expect(judgeSites(leaderKill()).sitePromotions).toMatchObject([{ lostWrites: 0, lostMs: 0 }]);
 });
 

@@ -52,7 +52,7 @@ describe('a dead host', () => {
       .map(({ isSilent: _isSilent, ...event }) => event);
     const result = ask(45_000, slowDrop, events);
     expect([findVerdict(result), findWorstS(result)]).toEqual(['pass', 38.8]);
-    expect(listRemarks(result)).toEqual([expect.stringMatching(/silent dead host/)]);
+    expect(listRemarks(result)).toEqual([expect.stringMatching(/power failure/)]);
     expect(listRemarks(ask(60_000, slowDrop))).toEqual([]);
   });
 
@@ -68,7 +68,7 @@ describe('a dead host', () => {
     const timing = { config: { route, patroni: { synchronousMode: true } }, firstWrite: 30_600 };
     const passed = ask(45_000, timing);
     expect([findVerdict(passed), findWorstS(passed)]).toEqual(['pass', 41]);
-    expect(listRemarks(passed)).toEqual([expect.stringMatching(/2 s for a connection and 41 s for a write/)]);
+    expect(listRemarks(passed)).toEqual([expect.stringMatching(/2 s to connect and 41 s for a write/)]);
     expect(listEdits(ask(40_000, timing))).toEqual(['loop_wait']);
   });
 });

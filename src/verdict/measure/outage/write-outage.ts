@@ -63,9 +63,7 @@ export function writeOutageOf(facts: Facts, leadership: Leadership): WriteOutage
   const main = measureOutage(facts, unended ?? mainOutage(all, leadership));
   const { taken } = leadership;
   const isLater = unended !== null && taken !== null && unended.fromMs > taken.t;
-  const since = facts.unacknowledged.filter(
-    (write) => write.t >= sinceMs && write.startMs <= facts.load.toMs && !wasAbandoned(write) && !isProbe(write, facts),
-  );
+  const since = listFailedWrites(facts);
   return {
     ...main,
     ofFailover: isLater ? measureOutage(facts, failoverOutage(all, leadership)) : main,
@@ -74,6 +72,14 @@ export function writeOutageOf(facts: Facts, leadership: Leadership): WriteOutage
     worst: unended ?? longest(all),
     failures: { count: since.length, first: since.slice(0, 5).map((write) => write.id) },
   };
+}
+
+/** The load's own attempts that failed since the first fault. Every count of failed writes in a result is of these. */
+export function listFailedWrites(facts: Facts): Write[] {
+  const sinceMs = facts.firstFaultMs ?? facts.load.fromMs;
+  return facts.unacknowledged.filter(
+    (write) => write.t >= sinceMs && write.startMs <= facts.load.toMs && !wasAbandoned(write) && !isProbe(write, facts),
+  );
 }
 
 /** Whether an attempt only looked for the end of an outage. A session that has found it goes on with the load's writes. */

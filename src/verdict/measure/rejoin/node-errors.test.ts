@@ -87,6 +87,6 @@ it('does not blame replication for writes that a second primary took', () => {
     all.acks({ from: 35_000, to: 35_100, node: 'patroni1', timeline: 1, lost: true }),
   );
   expect(checkOf('lost-writes', scenario({}, { lostWrites: 0 }), builder).reason).toMatch(
-    / s as a second primary, after/,
+    / the fault as a second primary, after/,
   );
 });

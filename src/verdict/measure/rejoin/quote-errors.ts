@@ -3,11 +3,11 @@ import type { NodeError } from './node-errors.js';
 
 const FAILURES = { stream: 'does not stream', lead: 'did not serve as the primary' } as const;
 
-/** A Python exception, joined to the message of Patroni's that it came with. It is no cause, and is left to the excerpt. */
+/** A Python exception, joined to the message of Patroni's that it came with. It is a cause only of a failed start. */
 const HAS_EXCEPTION = /(?:^|[ .(])[A-Z]\w*(?:Error|Exception|Failed)[:(]/;
 
-export function isQuotable({ program, message }: NodeError): boolean {
-  return program !== 'patroni' || !HAS_EXCEPTION.test(message);
+export function isQuotable({ program, message, cannotStart }: NodeError): boolean {
+  return program !== 'patroni' || cannotStart === true || !HAS_EXCEPTION.test(message);
 }
 
 /** Quotes each error once, with its count and place on each node. */

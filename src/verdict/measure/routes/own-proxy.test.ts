@@ -47,12 +47,11 @@ describe('a leader that is cut off with a proxy on its host', () => {
 
   it('does not count the time until the clients got to that proxy as time in which they wrote', () => {
     const isBeforeMove = (event: HistoryEvent) => event.kind === 'write' && event.t >= AT.killed && event.t < 16_000;
-    const { details, timings } = judge(
+    const { details } = judge(
       cutOff(),
       onHosts(15_000).filter((event) => !isBeforeMove(event)),
     );
     expect(details).toContain('wrote there for 8.99 s after the cut');
-    expect(timings.dominant?.sentence).toMatch(/first 15\.0 s .* down for 6\.00 s/);
   });
 
   it('keeps the bounds of a cut where the clients wrote through another proxy', () => {

@@ -64,7 +64,7 @@ function renderPart(part: Part | Markup, isPanel = false): Markup {
   if ('measurements' in part) return renderMeasurements(part.measurements);
   const cards = part.cards.map(
     ({ name, value, note, tone = '' }) =>
-      markup`<div class="card ${tone}"><span>${name}</span><b>${value}</b><span>${bindUnits(note)}</span></div>\n`,
+      markup`<div class="card ${tone}"><span>${name}</span><b>${bindUnits(value)}</b><span>${bindUnits(note)}</span></div>\n`,
   );
   return markup`<div class="cards">${cards}</div>\n`;
 }

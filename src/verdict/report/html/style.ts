@@ -66,7 +66,7 @@ header dd code{background:var(--unknown);border-radius:4px;padding:1px 4px}
 header dd p{margin:0}header .rows{margin-bottom:10px}header .legend{margin:0 17px 10px}main>p>.soft{font-size:13px}.legend+table,table+p{margin-top:10px}
 #routes{overflow-x:auto}#routes table{font-size:13px}#routes :is(td,th){padding-right:8px;overflow-wrap:normal}
 #routes td:first-child{white-space:nowrap}
-tr:has(:target){background:var(--warn-bg)}
+tr:has(:target){background:var(--warn-bg)}.raw{scroll-margin-top:120px}
 .rows{display:grid;grid-template-columns:minmax(70px,max-content) 1fr;gap:4px 14px;margin:0;align-items:baseline}
 .rows dt{color:var(--soft);font-size:13px}.rows dd{margin:0;min-width:0}
 @media screen and (min-width:900px){#settings>.rows{grid-template-columns:repeat(2,max-content 1fr)}}
@@ -109,7 +109,7 @@ ul{margin:0;padding-left:20px}
 .grid{stroke:var(--line)}
 rect.predicted{fill:var(--predicted);stroke:var(--predicted-line);stroke-dasharray:3 2}
 rect.measured{fill:var(--accent)}rect.measured.whole{fill:var(--soft)}rect.measured.longer{fill:var(--bad)}
-rect.measured.shorter{fill:var(--indeterminate)}
+.worst{opacity:.35}rect.measured.shorter{fill:var(--indeterminate)}
 .whisker{stroke:var(--ink);stroke-width:1.5}
 .shade{fill:var(--shade)}
 .mark{stroke-width:1.5;stroke-dasharray:3 2}.mark.fault{stroke:var(--bad)}.mark.write{stroke:var(--good)}

@@ -112,7 +112,7 @@ function lineOf(event: HistoryEvent): [string, string] | null {
       return event.items.length > 0 ? ['left', describeEvent(event)] : null;
     case 'aborted':
       // The result quotes the problems of a cluster that did not form.
-      return ['aborted', event.noCluster ? 'the cluster does not form' : describeEvent(event)];
+      return ['aborted', event.noCluster ? 'there is no working cluster' : describeEvent(event)];
     default:
       return null;
   }

@@ -3,12 +3,12 @@ import { sentence } from '../../../core/words.js';
 import type { Cause } from '../../explain/explain-cause.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { isDoubt, tellingCheck } from '../../checks/verdict.js';
-import { decisionsExcerpt, describeSettingsOfCause } from '../decisions.js';
+import { decisionsExcerpt, listLinesBesideCause } from '../decisions.js';
 import { describeTimeSpent, formatTimeSpent } from '../../explain/cause/time-spent.js';
 import { formatDuration } from '../../../core/units.js';
 import { isFarBelowRequest } from '../../measure/rejoin/background-rate.js';
 import type { Row } from '../document/model.js';
-import { clip } from '../terminal/text.js';
+import { wasPromotedAgain } from '../format.js';
 import { describeMistake, listFixRows } from './fixes.js';
 import { label, onScreen } from './lines.js';
 import type { Room } from './room.js';
@@ -19,7 +19,6 @@ import { isExplainedByMachine } from '../../checks/turning-doubts.js';
 
 /** Of a broken client's last lines. */
 const SHOWN_LINES = 3;
-const LONGEST_LINE = 200;
 
 export const FOR_LIGHT_LOAD =
   'A verdict needs half of the requested load. Lower `--background`, raise `--background-clients`, or use a faster machine.';
@@ -78,18 +77,17 @@ export function listLogRows(result: RunResult, { excerptLines }: Room): Row[] {
   if (verdict === 'pass') return [];
   const ofClients = clients
     .filter(({ state, service }) => state === 'broken' && !service)
-    .flatMap(({ name, lastLines = [] }) =>
-      lastLines.slice(-SHOWN_LINES).map((line) => clip(`${name}: ${line}`, LONGEST_LINE)),
-    );
-  const isExplained = causes.every((one) => one.mistake && hasUsualCourse(one, result));
+    .flatMap(({ name, lastLines = [] }) => lastLines.slice(-SHOWN_LINES).map((line) => `${name}: ${line}`));
+  const isExplained = causes.every((one) => (one.mistake ? hasUsualCourse(one, result) : one.isOfTimers && !one.state));
   const isComplete = causes.every((one) => one.isComplete ?? (one.mistake && hasUsualCourse(one, result)));
-  const excerpt = isComplete ? describeSettingsOfCause(result) : decisionsExcerpt(result, excerptLines);
+  const excerpt = isComplete ? listLinesBesideCause(result) : decisionsExcerpt(result, excerptLines);
   return [['Logs', onScreen([ofClients, !isExplained && excerpt])]];
 }
 
 /** Whether the failover went as it always does, and only missed a limit. */
 function hasUsualCourse({ check }: Cause, result: RunResult): boolean {
   if (check === 'configuration' || check === 'lost-writes') return true;
+  if (wasPromotedAgain(result)) return false;
   return result.checks.find(({ name }) => name === check)?.excessMs !== undefined && findRouteEnd(result) !== 'endless';
 }
 

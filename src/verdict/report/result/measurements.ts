@@ -3,7 +3,15 @@ import { findRouteEnd } from '../../explain/outage-end.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { isDoubt, tellingCheck } from '../../checks/verdict.js';
 import type { Measurement } from '../document/model.js';
-import { count, describeDual, describeMeans, duration, formatLeaders, formatReadOutage } from '../format.js';
+import {
+  count,
+  describeAbsence,
+  describeDual,
+  describeMeans,
+  duration,
+  formatLeaders,
+  formatReadOutage,
+} from '../format.js';
 import { formatCount, isLedgerOpen, leadsAgain, sawTooLittle, wasPromotedAgain } from '../format.js';
 import { isLimit, listNodeQuotes } from '../limits.js';
 import { describeRoute } from '../../measure/routes/describe-route.js';
@@ -117,7 +125,10 @@ function listMissed(
       const more = erased ? ` Besides, ${describeErased(erased)}.` : '';
       const shown = reason ? { ...row, text: dropQuotes(reason, result) + more, limit: undefined } : row;
       const isCutShort = check.doubts?.some(({ kind }) => kind === 'abort');
-      return [check.name, isCutShort ? { ...shown, text: `cut short: ${shown.text}`, limit: undefined } : shown];
+      return [
+        check.name,
+        isCutShort ? { ...shown, text: `${shown.text} (the run was stopped early)`, limit: undefined } : shown,
+      ];
     },
   );
   const left = further.slice(MOST_FURTHER);
@@ -215,7 +226,7 @@ function measureRejoin(result: RunResult): Measurement | undefined {
   const row = { ...judgeBy(result, 'rejoin'), name: isOldLeader ? OLD_LEADER : rejoin.node, limit: undefined };
   if (rejoin.ms === null) {
     const why = rejoin.reason === undefined || row.verdict === 'fail' ? '' : `: ${rejoin.reason}`;
-    return { ...row, text: rejoin.means === 'unknown' ? 'unknown' : `not back${why}` };
+    return { ...row, text: describeAbsence(result) + why };
   }
   if (rejoin.means === 'none') return { ...row, text: `kept its stream, and caught up in ${duration(rejoin.ms)}` };
   const means = rejoin.means === 'restart' && !rejoin.hadDiverged ? 'no rewind' : `by ${describeMeans(rejoin)}`;

@@ -7,6 +7,7 @@ import type { RunResult } from '../../explain/run-result.js';
 import type { Measurement } from '../document/model.js';
 import { count, duration } from '../format.js';
 import type { Check } from '../../checks/result.js';
+import { CALCULATED } from '../../explain/load-outages.js';
 
 /** An outage as a result tells it: in the headline, or in its row. Each figure stands in only one of them. */
 export interface ToldOutage {
@@ -24,8 +25,8 @@ export function tellWriteOutage(result: RunResult): ToldOutage | undefined {
   const verdict = check?.expected === 'any' && check.verdict === 'pass' ? undefined : check?.verdict;
   const expected = limitMs === undefined && verdict ? `expected ${check?.expected}` : undefined;
   const name = 'write outage';
-  const calculated = worst.text && `${worst.text}, calculated from the timers`;
-  const ofHeading = worst.isDeciding && verdict === 'fail' && 'over the limit at worst, calculated from the timers';
+  const calculated = worst.text && `${worst.text}, ${CALCULATED}`;
+  const ofHeading = worst.isDeciding && verdict === 'fail' && `over the limit at worst, ${CALCULATED}`;
   const allowed = isAllowed && `the scenario expects this, and allows ${formatBound(limitMs ?? 0)} in all`;
   const remarks = [worst.isDeciding ? ofHeading : calculated, allowed, further, describeHazard(check)];
   return {

@@ -38,7 +38,7 @@ export function listRemarks(result: RunResult): Remark[] {
     ...nameTexts('Hazard', hazard),
     // What a verdict assumes comes first, since a screen may have room for only one note.
     ...nameTexts('Note', ...describeDeadCommands(result), restart?.text, ...versions, ...notes),
-    ...nameTexts('Seen', ...seen.map(({ text, detail = text, at }) => addLines(detail, at))),
+    ...seen.map(({ text, detail, at }) => ({ name: 'Seen', text, detail, at })),
     ...nameTexts('Route', describeRoute(result)),
     ...listScope({ ...result, notTested: [...notTested, ...untried.map((text) => ({ text }))] }),
   ];
@@ -56,7 +56,8 @@ export function drawRemarks(remarks: readonly Remark[], context: ResultContext):
     const texts = same.map(({ text, at }) => addLines(text, at));
     const inFull = same.map(({ text, detail = text, at }) => addLines(detail, at));
     if (name === 'Known bug' || name === 'Hazard') return [name, texts.map((text) => linkManual(text, context))];
-    if (isWhole || (name !== 'Note' && name !== 'Not tested')) return label(name, ...inFull);
+    const isShort = name === 'Note' || name === 'Not tested' || (name === 'Seen' && !room.hasAllRows);
+    if (isWhole || !isShort) return label(name, ...inFull);
     return shorten(name, texts, name === 'Note' ? room.notes : FULL_ROOM.notes, inFull);
   });
   const inFull = risks.flatMap(listRiskRows);

@@ -9,7 +9,7 @@ export interface Room {
   /** The state of an outage has its minor rows too. */
   hasWholeState: boolean;
   notes: number;
-  /** Also the measurements that no limit applies to. */
+  /** Also the measurements that no limit applies to, and the long form of a weakness that was seen. */
   hasAllRows: boolean;
 }
 
@@ -21,8 +21,8 @@ export const FULL_ROOM: Room = {
   hasAllRows: true,
 };
 
-/** What a terminal's result should fit into: a pass, one with a cause, and each further cause. */
-const MOST_LINES = { pass: 14, first: 25, further: 10 };
+/** What a terminal's result should fit into: a pass, one that lost writes or has a long heading, one with a cause, and each further cause. */
+const MOST_LINES = { pass: 12, longPass: 14, first: 25, further: 10 };
 
 const LEAN_ROOM: Room = { ...FULL_ROOM, hasWholeState: false };
 
@@ -50,6 +50,7 @@ export function fitResult(result: RunResult, draw: (room: Room) => string): stri
     verdict === 'pass'
       ? [ROOMS_OF_PASS, MOST_LINES.pass]
       : [ROOMS, MOST_LINES.first + MOST_LINES.further * Math.max(0, causes.length - 1)];
-  const fitting = rooms.find((room) => draw(room).trimEnd().split('\n').length <= mostLines + dataLines);
-  return draw(fitting ?? OVERLONG_ROOM);
+  const findRoom = (lines: number): Room | undefined =>
+    rooms.find((room) => draw(room).trimEnd().split('\n').length <= lines + dataLines);
+  return draw(findRoom(mostLines) ?? (verdict === 'pass' ? findRoom(MOST_LINES.longPass) : undefined) ?? OVERLONG_ROOM);
 }

@@ -9,10 +9,12 @@ import {
   leadsAgain,
   formatOutage,
   isLedgerOpen,
+  describeAbsence,
   describeMeans,
   sawTooLittle,
 } from '../format.js';
 import { findRouteEnd } from '../../explain/outage-end.js';
+import { CALCULATED, describeLoadWorstCase } from '../../explain/load-outages.js';
 
 /** A value of the index with its note. */
 export interface Cell {
@@ -31,7 +33,8 @@ export function outageCell(result: RunResult): Cell {
   const totals = timings.writeOutages;
   if (!totals) return { value: formatOutage(null), note: '', state: 'warn' };
   const [value = '', ...more] = describeOutages(totals, findRouteEnd(result));
-  return { value, note: more.join('; '), state: '' };
+  const worst = describeLoadWorstCase(result, totals.longestMs);
+  return { value, note: [worst && `${worst}, ${CALCULATED}`, ...more].filter(Boolean).join('; '), state: '' };
 }
 
 /** Acknowledged writes that no member has at the end. A loss that the scenario allows is marked as a warning. */
@@ -64,8 +67,7 @@ export function rejoinCell(result: RunResult): Cell {
   if (result.interrupted) return INTERRUPTED;
   if (rejoin.node === null) return good(UNKNOWN);
   if (leadsAgain(result)) return good(UNKNOWN, `${rejoin.node} leads`);
-  if (rejoin.means === 'unknown' && rejoin.ms === null) return { value: 'unknown', note: '', state: 'warn' };
-  if (rejoin.ms === null) return { value: 'did not come back', note: '', state: 'bad' };
+  if (rejoin.ms === null) return { value: describeAbsence(result), note: '', state: 'warn' };
   return good(duration(rejoin.ms), rejoin.means === 'none' ? 'kept its stream' : describeMeans(rejoin));
 }
 

@@ -1,8 +1,8 @@
 import { formatBound } from '../../../core/units.js';
-import { findEndlessWait, findLoadWorstCase } from '../../explain/load-outages.js';
+import { CALCULATED, describeLoadWorstCase, findLoadWorstCase } from '../../explain/load-outages.js';
 import { findRouteEnd } from '../../explain/outage-end.js';
 import { encodePath, type Block } from '../document/model.js';
-import { checkVerdict, CHECK_MARK, duration, VERDICT_LABELS } from '../format.js';
+import { checkVerdict, CHECK_MARK, VERDICT_LABELS } from '../format.js';
 import { markup, type Markup } from '../html/escape.js';
 import { tickLabel, ticksOf } from '../shape/window.js';
 import { WORST_FIRST } from '../../checks/fold.js';
@@ -25,14 +25,13 @@ export const CHART_STYLE = `
 .costs{overflow-x:auto}.costs>svg{width:100%;min-width:760px}.costs text{font-size:12.5px}
 .costs .tick{font-size:11.5px;fill:var(--soft)}.costs a:hover text{text-decoration:underline}.costs .end{text-anchor:end}
 .costs text.bad{fill:var(--bad);font-weight:700}.costs text.good{fill:var(--good)}.costs text.warn{fill:var(--warn);font-weight:700}
-.costs .bar{fill:var(--accent)}.costs .worst{opacity:.3}.costs .missed{fill:url(#hatched);stroke:var(--bad)}
+.costs .bar{fill:var(--accent)}.costs .missed{fill:url(#hatched);stroke:var(--bad)}
 .costs .compared{fill:var(--predicted-line)}#hatched rect{fill:var(--bad-bg)}#hatched line{stroke:var(--bad);stroke-width:5}
 .costs .arrow{fill:var(--ink)}.costs .limit{stroke:var(--ink);stroke-width:1.5;stroke-dasharray:5 3}
 @media print{.costs>svg{min-width:0}#overview{break-inside:avoid}}
 `;
 
-const LEGEND =
-  'A bar is the write outage, and its pale end the worst timing of the timers. Hatched: too long. ▶ It did not end by itself.';
+const LEGEND = `A bar is the write outage, and its pale end the worst case, ${CALCULATED}. Hatched: too long. ▶ It did not end by itself.`;
 
 interface Bar {
   row: Row;
@@ -91,7 +90,7 @@ function drawRow({ row: { result, path, hasReport }, ms, worstMs, isOpen }: Bar,
   const mark = verdict === 'pass' || verdict === 'fail' ? verdict : 'inconclusive';
   const isMissed = checkVerdict(result, 'write-outage') === 'fail';
   const [end, worstEnd] = [xOf(ms), xOf(worstMs)];
-  const worst = findEndlessWait(result) ? 'no end' : duration(worstMs) !== duration(ms) && duration(worstMs);
+  const worst = describeLoadWorstCase(result, ms);
   const name = markup`<text x="${X.name}" y="17">${scenario}</text>`;
   const counts = [[lostCell(result), X.lost] as const, [staleCell(result), X.width] as const].map(
     ([{ value, state, note }, x]) =>
@@ -103,5 +102,5 @@ ${hasReport ? markup`<a href="${encodePath(`${path}/report.html`)}">${name}</a>`
 <rect class="bar ${isMissed ? 'missed' : ''}" x="${X.bars}" y="6" width="${ms > 0 ? Math.max(2, end - X.bars) : 0}" height="14"/>
 <rect class="bar worst" x="${end}" y="6" width="${worstEnd - end}" height="14"/>
 ${isOpen ? markup`<path class="arrow" d="M${worstEnd + 2} 7l9 6l-9 6z"/>` : null}
-<text class="halo ${isMissed ? 'bad' : ''}" x="${worstEnd + (isOpen ? 16 : 6)}" y="17">${outageCell(result).value}${worst ? ` (${worst} at worst)` : ''}</text>${counts}`;
+<text class="halo ${isMissed ? 'bad' : ''}" x="${worstEnd + (isOpen ? 16 : 6)}" y="17">${outageCell(result).value}${worst ? ` (${worst})` : ''}</text>${counts}`;
 }

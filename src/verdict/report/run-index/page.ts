@@ -14,6 +14,7 @@ import { describeSubject, formatLimits, isAcceptanceTest, listDifferences, nameC
 import { describeEarlier, describeSpan, headlineOf, isPassAssumed, surroundings, totals } from './totals.js';
 import { formatLength } from '../lower-bounds.js';
 import { CHART_STYLE, drawChart, type Comparison } from './chart.js';
+import { CALCULATED } from '../../explain/load-outages.js';
 
 /** The tables of all groups have the same columns. */
 const STYLE = `${TREND_STYLE}${CHART_STYLE}h2 .soft{font-weight:400;font-size:14px;margin-left:4px}#surroundings th,#campaigns :is(th,a){white-space:nowrap}
@@ -48,15 +49,16 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}, top
   };
   const badge = labelIndex(verdict, series);
   const results = rows.map(({ result }) => result);
+  const scopes = new Set(results.flatMap(({ scope }) => (scope === undefined ? [] : `a copy of ${scope}`)));
   const name = isAcceptanceTest(results) ? `Patroni acceptance test, ${formatCount(rows.length, 'run')}` : '';
   return {
     title: `${badge.label} ${name || (rows.length === 0 && series.length > 0 ? 'campaigns' : formatCount(rows.length, 'run'))}`,
     verdict: badge,
     subject: [
       name && [strong(name), ' '],
-      soft([describeSpan(index), ...formatStamp(stamp)].filter(Boolean).join(' · ')),
+      soft([...scopes, describeSpan(index), ...formatStamp(stamp)].filter(Boolean).join(' · ')),
     ],
-    headline: headlineOf(index),
+    headline: [headlineOf(index), !top && describeFirstMiss(index)].filter(Boolean).join(' '),
     blocks: [
       top ? top.aboveChart : rows.length > 0 && { cards: cards(index) },
       (top ?? name) !== '' && {
@@ -80,6 +82,12 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}, top
   };
 }
 
+/** A heading is quoted alone, so it names the gravest miss, with its limit. */
+function describeFirstMiss({ open }: RunIndex): string | undefined {
+  const first = open.find(({ isPlanted }) => !isPlanted)?.result;
+  return first && `${first.scenario}: ${first.headline}`;
+}
+
 function listPromises(rows: readonly Row[]): Block {
   const link = (row: Row): Block => [linkToRun(row, nameRow(row)), small(describeVariant(row, rows))];
   return rows.filter(({ result }) => isCore(result)).length > 1 && tabulatePromises(rows, link);
@@ -91,15 +99,21 @@ function cards(index: RunIndex): Card[] {
   const ofErased = erased > 0 ? `; ${formatCount(erased, 'direct write')} erased` : '';
   const runs = index.rows.filter(({ isPlanted }) => !isPlanted);
   const apart = runs.length < index.rows.length ? ', without the planted bugs' : '';
+  const measured = formatLength(longest?.ms, hasOpenOutage);
   const tone = runs.every(({ isAsExpected }) => isAsExpected) ? undefined : 'fail';
   return [
     { name: 'passed', value: formatPassed(runs), note: 'runs', tone },
     {
       name: 'longest write outage',
-      value: longest ? formatLength(longest.ms, hasOpenOutage) : unmeasured > 0 ? 'unknown' : 'none',
-      note: [longest?.scenario, unmeasured > 0 && `not measured in ${formatCount(unmeasured, 'run')}`]
+      value: longest ? (longest.worst ?? measured) : unmeasured > 0 ? 'unknown' : 'none',
+      note: [
+        longest?.scenario,
+        longest?.worst && `${CALCULATED}; ${measured} measured`,
+        unmeasured > 0 && `not measured in ${formatCount(unmeasured, 'run')}`,
+      ]
         .filter(Boolean)
         .join('; '),
+      tone: longest?.isMissed ? 'fail' : undefined,
     },
     beyondCard('writes lost', lost, lostBeyond, `of ${count(acknowledged)} acknowledged${ofErased}${apart}`),
     beyondCard('stale writes', stale, staleBeyond, `acknowledged by a second primary${apart}`),

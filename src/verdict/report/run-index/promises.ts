@@ -1,11 +1,19 @@
 import { hasTag } from '../../checks/index.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { small, type Block, type Section, type Span } from '../document/model.js';
-import { CHECK_MARK, describeMeans, formatCount, formatOutage, formatReadOutage, wasPromotedAgain } from '../format.js';
+import {
+  CHECK_MARK,
+  describeAbsence,
+  describeMeans,
+  formatCount,
+  formatOutage,
+  formatReadOutage,
+  wasPromotedAgain,
+} from '../format.js';
 import type { Row } from './run-index.js';
 import type { Check, CheckVerdict } from '../../checks/result.js';
 import { findReadEnd, findRouteEnd } from '../../explain/outage-end.js';
-import { findEndlessWait, findLoadWorstCase } from '../../explain/load-outages.js';
+import { CALCULATED, findEndlessWait, findLoadWorstCase } from '../../explain/load-outages.js';
 import { isCore } from './core-tag.js';
 
 interface PromiseColumn {
@@ -67,7 +75,7 @@ export function tabulatePromises(all: readonly Row[], link: (row: Row) => Block 
   const rows = runs.map((run) => ({ run, cells: COLUMNS.map((column) => makeCell(column, run.result)) }));
   const legend = [
     'read-only: no node but the leader took writes.',
-    runs.some(({ result }) => findLoadWorstCase(result)) && 'Writes are shown at the worst timing of the timers.',
+    runs.some(({ result }) => findLoadWorstCase(result)) && `Writes are shown at worst, ${CALCULATED}.`,
     rows.some(({ cells }) => cells.some(({ text }) => text.startsWith(UNLIMITED))) &&
       `${UNLIMITED} Measured, but this configuration promises no limit.`,
     runs.some(({ isPlanted }) => isPlanted) && '* A planted bug, which has to fail.',
@@ -113,7 +121,7 @@ function describeOldLeader(result: RunResult, verdict: CheckVerdict): string {
   if (leader.before === null) return 'unknown';
   if (leader.before === leader.after) return wasPromotedAgain(result) ? 'leads again' : 'stays';
   if (rejoin.node !== leader.before) return { pass: 'follows', fail: 'replaced', inconclusive: 'unknown' }[verdict];
-  if (rejoin.ms === null) return verdict === 'fail' ? 'not back' : 'unknown';
+  if (rejoin.ms === null) return describeAbsence(result);
   if (rejoin.hadDiverged) return 'follows';
   if (rejoin.means === 'restart') return 'restart';
   return rejoin.means === 'unknown' || rejoin.means === 'none' ? 'follows' : describeMeans(rejoin);

@@ -98,7 +98,7 @@ export function listDifferences(results: readonly RunResult[]): Section {
       changes.length > 0 && [
         byConfiguration.size > 1 && strong(name),
         { columns: ['where', 'in your configuration', 'in the test cluster'], cells },
-        small(formatRoutineChanges(changes)),
+        small(coded(formatRoutineChanges(changes))),
       ]
     );
   });

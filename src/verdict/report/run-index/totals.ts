@@ -1,10 +1,11 @@
 import type { RunResult } from '../../explain/run-result.js';
-import { count, duration, formatCount, formatVersions } from '../format.js';
+import { checkVerdict, count, duration, formatCount, formatVersions } from '../format.js';
 import { askToRepeat } from '../retracted.js';
 import { describeCampaigns } from '../trend/section.js';
 import type { Row, RunIndex } from './run-index.js';
 import { WORST_FIRST } from '../../checks/fold.js';
 import { findRouteEnd } from '../../explain/outage-end.js';
+import { describeLoadWorstCase, findEndlessWait, findLoadWorstCase } from '../../explain/load-outages.js';
 
 /** "55 of 58 runs passed: 2 fail, 1 inconclusive.", followed by other important facts. */
 export function headlineOf(index: RunIndex): string {
@@ -67,7 +68,8 @@ export interface Totals {
   lostBeyond: number;
   stale: number;
   staleBeyond: number;
-  longest: { ms: number; scenario: string } | null;
+  /** The outage with the longest worst case. */
+  longest: { ms: number; scenario: string; worst: string | undefined; isMissed: boolean } | null;
   /** Some outage did not end by itself, so the longest is a lower bound. */
   hasOpenOutage: boolean;
   /** Number of runs with a load whose write outage is unknown. */
@@ -81,9 +83,16 @@ export function totals(index: RunIndex): Totals {
   const sum = (of: (result: RunResult) => number) => results.reduce((total, result) => total + of(result), 0);
   const failing = (name: string) =>
     results.filter(({ checks }) => checks.some((check) => check.name === name && check.verdict === 'fail')).length;
-  const outages = results.flatMap(({ timings, scenario, interrupted }) => {
+  const outages = results.flatMap((result) => {
+    const { timings, scenario, interrupted } = result;
     const ms = timings.writeOutages?.longestMs ?? 0;
-    return ms > 0 && !interrupted ? [{ ms, scenario }] : [];
+    const judgedMs = findEndlessWait(result)
+      ? Number.MAX_VALUE
+      : Math.max(ms, findLoadWorstCase(result)?.outageMs ?? 0);
+    const isMissed = checkVerdict(result, 'write-outage') === 'fail';
+    return ms > 0 && !interrupted
+      ? [{ ms, judgedMs, scenario, isMissed, worst: describeLoadWorstCase(result, ms) }]
+      : [];
   });
   return {
     acknowledged: sum(({ writes }) => writes.acknowledged),
@@ -92,7 +101,7 @@ export function totals(index: RunIndex): Totals {
     lostBeyond: failing('lost-writes'),
     stale: sum(({ splitBrain }) => splitBrain.staleWrites),
     staleBeyond: failing('stale-writes'),
-    longest: outages.sort((a, b) => b.ms - a.ms)[0] ?? null,
+    longest: outages.sort((a, b) => b.judgedMs - a.judgedMs)[0] ?? null,
     hasOpenOutage: results.some((result) => !result.interrupted && findRouteEnd(result) !== undefined),
     unmeasured: results.filter(
       ({ timings, writes, interrupted }) => writes.attempted > 0 && (interrupted || !timings.writeOutages),

@@ -16,7 +16,7 @@ const rates = (ok: number[], rejected: number[]): Rates => {
 };
 
 it('says that a rate is cut: clients that are refused retry faster than the pace', () => {
-  expect(formatAxisTop(rates([100, 0, 100], [0, 210, 0]))).toBe('to 130 of 210/s');
-  expect(formatAxisTop(rates([100, 90], [0, 10]))).toBe('to 100/s');
-  expect(formatAxisTop(rates([0, 0], [0, 210]))).toBe('to 210/s');
+  expect(formatAxisTop(rates([100, 0, 100], [0, 210, 0]))).toBe('0–130/s, peak 210/s');
+  expect(formatAxisTop(rates([100, 90], [0, 10]))).toBe('0–100/s');
+  expect(formatAxisTop(rates([0, 0], [0, 210]))).toBe('0–210/s');
 });

@@ -43,7 +43,7 @@ function axisTop(rates: Rates): number {
 /** The rate at the picture's top: "to 137/s", or "to 137 of 210/s" if peaks are cut off. */
 export function formatAxisTop(rates: Rates): string {
   const top = axisTop(rates);
-  return top < rates.peak ? `to ${top.toFixed(0)} of ${rates.peak.toFixed(0)}/s` : `to ${top.toFixed(0)}/s`;
+  return `0–${top.toFixed(0)}/s${top < rates.peak ? `, peak ${rates.peak.toFixed(0)}/s` : ''}`;
 }
 
 /** The area between two step lines, one step per bin; equal neighbours form one step. */

@@ -2,11 +2,12 @@ import { formatBound, formatEstimate, type DurationRange } from '../../../core/u
 import type { FailoverTimings, MilestoneName, PhaseTiming } from '../../measure/results.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { ticksOf } from '../shape/window.js';
-import { asPredicted, phaseBounds, duration, moment, PHASE_LABELS, range } from '../format.js';
+import { asPredicted, phaseBounds, duration, moment, PHASE_LABELS, PHASE_NAMES, range } from '../format.js';
 import { hasRanges } from '../omit-model.js';
 import { percent, strip, tickLabels } from './lane.js';
 import { formatLength } from '../lower-bounds.js';
 import { PHASES, type PhaseName } from '../../model/phases.js';
+import { CALCULATED, formatWorstCase } from '../../explain/load-outages.js';
 
 /** The milestones at the ends of each phase. The rejoin has only T9: it begins its own duration earlier. */
 const ENDS: Readonly<Record<PhaseName, readonly [MilestoneName, ...MilestoneName[]]>> = {
@@ -31,6 +32,8 @@ interface Row {
   whole: boolean;
   /** The scenario's limit for this duration. */
   limitMs?: number | undefined;
+  /** The worst case that was compared with it. */
+  worstMs?: number | undefined;
   /** It did not end by itself. */
   isLowerBound: boolean;
 }
@@ -41,6 +44,8 @@ export interface OpenParts {
   phases: readonly PhaseName[];
 }
 
+type Judged = Pick<Row, 'limitMs' | 'worstMs'>;
+
 interface Scale {
   originMs: number;
   axis: { fromMs: number; toMs: number };
@@ -48,12 +53,15 @@ interface Scale {
 }
 
 /** The outage with its phases below, each at its start, in seconds after the fault took effect. */
-export function waterfall(timings: FailoverTimings, limitMs: number | undefined, open: OpenParts): Markup {
-  const rows = [...wholeOutage(timings, limitMs, open.isOutageOpen), ...phaseRows(timings, open.phases)];
+export function waterfall(timings: FailoverTimings, judged: Judged, open: OpenParts): Markup {
+  const { limitMs, worstMs } = judged;
+  const rows = [...wholeOutage(timings, judged, open.isOutageOpen), ...phaseRows(timings, open.phases)];
   if (rows.length === 0) return markup`<p class="empty">There was no failover to break down into phases.</p>`;
   const firstMs = Math.min(...rows.map((row) => row.fromMs));
   const originMs = timings.milestones.T0?.atMs ?? firstMs;
-  const ends = rows.map(({ fromMs, timing }) => fromMs + Math.max(timing.measuredMs, timing.predictedMaxMs ?? 0));
+  const ends = rows.map(
+    (row) => row.fromMs + Math.max(row.timing.measuredMs, row.timing.predictedMaxMs ?? 0, row.worstMs ?? 0),
+  );
   const limitAtMs = (timings.writeOutage?.fromMs ?? NaN) + (limitMs ?? NaN);
   // A limit far beyond the outage would squeeze the phases. It is then only written beside the bar.
   const isLimitDrawn = limitAtMs - originMs <= 2 * (Math.max(...ends) - originMs);
@@ -66,14 +74,15 @@ export function waterfall(timings: FailoverTimings, limitMs: number | undefined,
 ${rows.map((row) => rowMarkup(row, scale, isPredicted))}
 <div class="row"><div class="name"></div>${labels}<div class="value"></div></div>
 </div>
-<p class="legend"><span class="item"><span class="key measured"></span> measured</span> ${isPredicted ? PREDICTED_KEY : NOTHING}<span class="item"><span
+<p class="legend"><span class="item"><span class="key measured"></span> measured</span> ${worstMs === undefined ? NOTHING : WORST_KEY}${isPredicted ? PREDICTED_KEY : NOTHING}<span class="item"><span
 class="key whisker"></span> uncertainty</span> ${isLimitDrawn ? LIMIT_KEY : NOTHING}· seconds after the fault took effect</p>`;
 }
 
 const PREDICTED_KEY = markup`<span class="item"><span class="key predicted"></span> predicted from the effective settings</span> `;
+const WORST_KEY = markup`<span class="item"><span class="key measured worst"></span> at worst, ${CALCULATED}</span> `;
 const LIMIT_KEY = markup`<span class="item"><span class="key limit"></span> limit</span> `;
 
-function wholeOutage(timings: FailoverTimings, limitMs: number | undefined, isLowerBound: boolean): Row[] {
+function wholeOutage(timings: FailoverTimings, judged: Judged, isLowerBound: boolean): Row[] {
   const { writeOutage, writeOutageMs, writeOutageBetween: between, writeOutagePredicted: predicted } = timings;
   if (writeOutage === null) return [];
   const timing: PhaseTiming = {
@@ -93,7 +102,7 @@ function wholeOutage(timings: FailoverTimings, limitMs: number | undefined, isLo
       off: between && !isLowerBound ? `(the cluster itself ${formatEstimate(between)})` : '',
       fromMs: writeOutage.fromMs,
       whole: true,
-      limitMs,
+      ...judged,
       isLowerBound,
     },
   ];
@@ -117,7 +126,7 @@ function phaseRows(timings: FailoverTimings, healed: readonly PhaseName[]): Row[
     const fromMs = end === undefined ? (follows ?? start ?? 0) : end - timing.measuredMs;
     const span = name === 'rejoin' ? 'heal–T9' : ends.join('–');
     rows.push({
-      name,
+      name: PHASE_NAMES[name],
       text: `${span} · ${PHASE_LABELS[name]}`,
       sources: sourcesOf(timings, ends),
       timing,
@@ -146,7 +155,7 @@ function sourcesOf({ milestones }: FailoverTimings, names: readonly MilestoneNam
 }
 
 function rowMarkup(row: Row, scale: Scale, isPredicted: boolean): Markup {
-  const { name, text, timing, between, off, whole, limitMs } = row;
+  const { name, text, timing, between, off, whole, limitMs, worstMs } = row;
   const { measuredMs, predictedMinMs: min, predictedMaxMs: max, rule } = timing;
   const verdict = asPredicted(timing, between);
   const predicted = verdict === null ? 'no rule bounds it' : `${formatDeviation(verdict)}${range(min, max)}`;
@@ -161,18 +170,18 @@ function rowMarkup(row: Row, scale: Scale, isPredicted: boolean): Markup {
   const limit =
     limitMs === undefined
       ? NOTHING
-      : markup` <b class="${between.minMs > limitMs ? 'fail' : 'soft'}">limit ${formatBound(limitMs)}</b>`;
+      : markup` <b class="${(worstMs ?? between.minMs) > limitMs ? 'fail' : 'soft'}">limit ${formatBound(limitMs)}</b>`;
   const tip = lines.map((line) => markup`<span>${line}</span>`);
   return markup`<div class="row${whole ? ' whole' : ''}" tabindex="0">${[
     markup`<div class="name"><b>${name}</b><small>${text}</small></div>${picture}`,
-    markup`<div class="value${state}"><b>${length}</b>${limit}<small>${isPredicted ? predicted : ''}</small></div>`,
+    markup`<div class="value${state}"><b>${length}</b>${limit}<small>${worstMs === undefined ? (isPredicted ? predicted : '') : formatWorstCase(worstMs)}</small></div>`,
     markup`<div class="tip">${tip}</div>`,
   ]}</div>
 `;
 }
 
 function drawing(row: Row, { originMs, axis, ticks }: Scale, title: string): Markup[] {
-  const { timing, between, fromMs, whole, limitMs = Infinity } = row;
+  const { timing, between, fromMs, whole, limitMs = Infinity, worstMs } = row;
   const state = between.minMs > limitMs ? 'longer' : (asPredicted(timing, between) ?? '');
   const x = (ms: number) => percent(fromMs - originMs + ms, axis);
   const span = (from: number, to: number) => Math.max(0.3, x(to) - x(from));
@@ -186,6 +195,10 @@ function drawing(row: Row, { originMs, axis, ticks }: Scale, title: string): Mar
     max === null
       ? NOTHING
       : markup`<rect class="predicted" x="${x(min ?? 0)}%" width="${span(min ?? 0, max)}%" y="3" height="28" rx="3"/>`,
+    worstMs === undefined
+      ? NOTHING
+      : markup`<rect class="measured worst ${worstMs > limitMs ? 'longer' : ''}" x="${x(0)}%"
+width="${span(0, worstMs)}%" y="10" height="14" rx="2"/>`,
     markup`<rect class="measured ${state} ${whole ? 'whole' : ''}" x="${x(0)}%"
 width="${span(0, measuredMs)}%" y="10" height="14" rx="2"/>`,
     markup`<line class="whisker" x1="${x(between.minMs)}%" x2="${x(between.maxMs)}%" y1="17" y2="17"/>`,

@@ -28,7 +28,7 @@ describe('phase bars', () => {
     const { timings } = exampleRun().result;
     const late = { ...timings, phases: { ...timings.phases, routing: timing(9000, 500, 2000) } };
     const lines = phaseLines(late, 80, colorsFor(false));
-    expect(lines.find((line) => line.includes('routing'))).toContain('9.00 s↑');
+    expect(lines.find((line) => line.includes('proxy or VIP'))).toContain('9.00 s↑');
     expect(lines.filter((line) => /[↑↓]/.test(line))).toHaveLength(1);
   });
 });

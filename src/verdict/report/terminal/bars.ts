@@ -1,11 +1,11 @@
 import type { FailoverTimings, PhaseTiming } from '../../measure/results.js';
 import { phasesSeen } from '../shape/milestones-and-phases.js';
-import { asPredicted, duration, range } from '../format.js';
+import { asPredicted, duration, PHASE_NAMES, range } from '../format.js';
 import { hasRanges } from '../omit-model.js';
 import { cell, cellRight, clip, columns, type Colors } from './text.js';
 import type { PhaseName } from '../../model/phases.js';
 
-const NAME = 11;
+const NAME = Math.max(...Object.values(PHASE_NAMES).map((name) => name.length)) + 1;
 const MEASURED = 8;
 /** Minimum width of a bar, in columns. */
 const NARROWEST = 8;
@@ -33,7 +33,7 @@ export function phaseLines(
     const verdict = asPredicted(phase);
     const sign = verdict === 'longer' ? '↑' : verdict === 'shorter' ? '↓' : ' ';
     const numbers =
-      `  ${cell(phase.name, NAME)}${cellRight(`${healed.includes(phase.name) ? '≥ ' : ''}${duration(phase.measuredMs)}`, MEASURED)}${sign} ` +
+      `  ${cell(PHASE_NAMES[phase.name], NAME)}${cellRight(`${healed.includes(phase.name) ? '≥ ' : ''}${duration(phase.measuredMs)}`, MEASURED)}${sign} ` +
       (isPredicted ? cell(rangeOf(phase), predicted) : '');
     const bar = room >= NARROWEST ? phaseBar(phase, room, longest) : '';
     const paint = sign === ' ' ? c.cyan : c.yellow;

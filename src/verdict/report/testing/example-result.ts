@@ -145,7 +145,6 @@ export function exampleResult(events: readonly HistoryEvent[]): RunResult {
           rule: 'no rule bounds it: it depends on the WAL to rewind',
         },
       },
-      dominant: { phase: 'detection', sentence: `19.4 of ${outage} waited for the leader key to expire: ttl 20 s.` },
     },
     writes: {
       attempted: writes.length,

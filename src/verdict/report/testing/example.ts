@@ -111,7 +111,6 @@ export function abortedRun(): Example {
         readOutage: null,
         milestones: {},
         phases: {},
-        dominant: null,
       },
       writes: NO_WRITES,
       reads: { attempted: 0, succeeded: 0, byNode: {}, maxStalenessMs: null },

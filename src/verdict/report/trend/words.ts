@@ -42,7 +42,7 @@ export function formatStep({ step, figures }: Point): string {
 export function describeWorsening(point: Point): string {
   const { campaign, isOfCuts, step, busyRounds } = point;
   const what = isOfCuts ? 'the longest harmless cut was' : 'writes were down for';
-  const medians = `${formatFigure(point, 'p50Ms')} instead of ${duration(step?.fromMs)} (${formatStep(point)})`;
+  const medians = `${formatFigure(point, 'p50Ms')} instead of ${duration(step?.fromMs)} in the campaign before (${formatStep(point)})`;
   const { changes = [] } = step ?? {};
   // To name only the first of many would blame it.
   const named =
