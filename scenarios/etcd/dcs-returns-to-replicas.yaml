@@ -9,6 +9,10 @@ description: >
   has to take over when the leader key expires.
 reference: Pigsty's HA drills, case 8C
 tags: [network, dcs, failover, acceptance]
+acceptance:
+  needs: [replica, dcs]
+  order: 116
+  hits: all links to the DCS
 steps:
   - parallel:
       - { fault: partition, target: leader, from: all-dcs }

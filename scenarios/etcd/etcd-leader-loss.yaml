@@ -10,6 +10,11 @@ description: >
   leader demotes itself for a moment (docs/reference/findings.md#short-retry_timeout).
 reference: patroni#3407
 tags: [dcs, acceptance]
+acceptance:
+  needs: [dcs-members]
+  decides: [rto]
+  order: 20
+  hits: the DCS's leader
 stack: { topology: haproxy, profile: fast, settings: { retryTimeout: 9 } }
 steps:
   - fault: kill

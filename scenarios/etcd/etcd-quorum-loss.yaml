@@ -10,6 +10,11 @@ description: >
   Observed for 30 s.
 reference: Patroni's docs/faq.rst
 tags: [core, dcs, read-only, acceptance]
+acceptance:
+  needs: [dcs]
+  decides: [rto]
+  order: 30
+  hits: most of the DCS
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill

@@ -8,7 +8,13 @@ description: >
   The host that ran both is lost. The new etcd leader renews all leases when it takes over. So ttl counts from the
   election there, not from the last renewal.
 reference: etcd server/lease/lessor.go
-tags: [leader, dcs, failover]
+tags: [leader, dcs, failover, acceptance]
+acceptance:
+  needs: [replica, small-dcs]
+  decides: [rto]
+  order: 160
+  hits: the leader's host and the DCS's leader
+  onlyOnCopy: It kills two hosts at once, and takes the majority of the DCS.
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill

@@ -9,6 +9,10 @@ description: >
   demote itself before its key expires, and a replica is promoted.
 reference: patroni/ha.py
 tags: [leader, network, dcs, failover, acceptance]
+acceptance:
+  needs: [replica, dcs]
+  order: 114
+  hits: leader's link to the DCS
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: partition

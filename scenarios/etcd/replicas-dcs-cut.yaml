@@ -8,6 +8,10 @@ description: >
   writers must not notice.
 reference: Pigsty's HA drills, case 3C
 tags: [replica, network, dcs, acceptance]
+acceptance:
+  needs: [replica, dcs]
+  order: 44
+  hits: replicas' link to the DCS
 steps:
   - { fault: partition, target: all-replicas, from: all-dcs, hold: 25s }
   - heal: all

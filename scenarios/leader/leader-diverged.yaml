@@ -9,6 +9,11 @@ description: >
   new copy. In leader-kill, chance decides that.
 reference: use_pg_rewind in Patroni's docs/dynamic_configuration.rst
 tags: [leader, failover, acceptance]
+acceptance:
+  needs: [replica]
+  decides: [rto, rpo, integrity]
+  order: 130
+  hits: replication, then leader
 steps:
   - { fault: partition, target: all-replicas, from: leader, hold: 1s }
   - { fault: kill, target: leader, hold: until-failover }

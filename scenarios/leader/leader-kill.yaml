@@ -10,6 +10,10 @@ description: >
   bounds of asynchronous replication. Then the old leader is started again and has to come back as a replica.
 reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover, acceptance, application]
+acceptance:
+  decides: [rto]
+  order: 120
+  hits: the leader's host
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill

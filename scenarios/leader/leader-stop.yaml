@@ -10,6 +10,11 @@ description: >
   leader follows the new one without pg_rewind once it is started again.
 reference: patroni/ha.py, patroni#2067
 tags: [core, leader, failover, acceptance]
+acceptance:
+  needs: [replica]
+  decides: [rto]
+  order: 80
+  hits: the leader's Patroni
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: stop

@@ -11,7 +11,13 @@ description: >
   HAProxy gives up a connection to a dead server before it can mark that server down, so that even one without our
   workaround seldom holds the subscriber in such a connection (docs/reference/findings.md#hanging-subscriber).
 reference: Patroni's features/permanent_slots.feature
-tags: [leader, failover, logical]
+tags: [leader, failover, logical, acceptance]
+acceptance:
+  needs: [replica, logical-slot]
+  decides: [rto, integrity]
+  order: 170
+  hits: the leader's host
+  onlyOnCopy: It adds a subscriber to the cluster.
 stack:
   topology: logical
   profile: fast

@@ -11,6 +11,11 @@ description: >
   no other node has. With its network back, it has to follow the new timeline by pg_rewind.
 reference: Patroni's docs/dcs_failsafe_mode.rst
 tags: [core, leader, failover, network, acceptance]
+acceptance:
+  needs: [replica]
+  decides: [rto, one-primary]
+  order: 140
+  hits: the leader's network
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: partition

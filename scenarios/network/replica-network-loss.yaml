@@ -9,6 +9,10 @@ description: >
   it streams again once the network is back.
 reference: docs/reference/findings.md#silent-replica
 tags: [replica, network, acceptance]
+acceptance:
+  needs: [replica]
+  order: 42
+  hits: a standby's network
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: partition

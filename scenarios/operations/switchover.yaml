@@ -9,6 +9,11 @@ description: >
   pg_rewind.
 reference: Patroni's docs/rest_api.rst
 tags: [operations, failover, acceptance, application]
+acceptance:
+  needs: [replica]
+  decides: [rto]
+  order: 70
+  hits: the leader
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: operation

@@ -7,7 +7,12 @@ description: >
   SIGSTOP of Patroni on the leader, PostgreSQL left alone, no watchdog: the key expires, a replica is promoted, and
   the old primary still takes writes. The planted scenario frozen-patroni expects no stale write, and has to fail.
 reference: Patroni's features/frozen_patroni.feature
-tags: [leader, process, failover, hazard]
+tags: [leader, process, failover, hazard, acceptance]
+acceptance:
+  needs: [replica]
+  decides: [rto, rpo, one-primary]
+  order: 150
+  hits: the leader's Patroni
 hazard: >
   A frozen Patroni cannot demote its PostgreSQL, which takes writes beside the new primary; a watchdog
   (watchdog.mode required) resets the node before the key expires (watchdog-patroni-freeze).

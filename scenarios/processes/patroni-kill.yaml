@@ -9,6 +9,10 @@ description: >
   no failover, the same timeline.
 reference: a restart of Patroni within ttl causes no failover
 tags: [core, leader, process, acceptance]
+acceptance:
+  decides: [rto, rpo, one-primary]
+  order: 110
+  hits: the leader's Patroni
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: process

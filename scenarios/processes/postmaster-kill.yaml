@@ -9,6 +9,10 @@ description: >
   stays the leader on the same timeline, and nothing is lost.
 reference: Patroni's features/recovery.feature
 tags: [leader, process, acceptance]
+acceptance:
+  decides: [rto]
+  order: 100
+  hits: the leader's PostgreSQL
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: process

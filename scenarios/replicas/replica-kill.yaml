@@ -9,6 +9,11 @@ description: >
   replica.
 reference: a lost replica causes no failover
 tags: [replica, acceptance]
+acceptance:
+  needs: [replica]
+  decides: [rto]
+  order: 40
+  hits: a standby's host
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill

@@ -8,6 +8,10 @@ description: >
   SIGKILL of Patroni on a replica. Its supervisor starts it again, and writers must not notice.
 reference: Pigsty's HA drills, case 4B
 tags: [replica, process, acceptance]
+acceptance:
+  needs: [replica]
+  order: 32
+  hits: a replica's Patroni
 steps:
   - { fault: process, target: any-replica, process: patroni, signal: kill, hold: 5s }
 expect:

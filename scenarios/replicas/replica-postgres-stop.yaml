@@ -7,6 +7,11 @@ description: >
   An administrator runs pg_ctl stop on a replica. Patroni has to start PostgreSQL again, and writers must not notice.
 reference: Pigsty's HA drills, case 3B
 tags: [replica, process, acceptance]
+acceptance:
+  needs: [replica]
+  order: 37
+  hits: a replica's PostgreSQL
+  onlyOnCopy: It runs pg_ctl as the user postgres, which a game day does not do.
 steps:
   - { exec: pg_ctl stop --mode fast --no-wait, user: postgres, target: any-replica, hold: 5s }
 expect:

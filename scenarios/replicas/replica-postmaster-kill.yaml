@@ -8,6 +8,10 @@ description: >
   SIGKILL of a replica's postmaster. Writers must not notice, and the replica has to stream again without a new copy.
 reference: Pigsty's HA drills, case 2B
 tags: [replica, process, acceptance]
+acceptance:
+  needs: [replica]
+  order: 38
+  hits: a replica's PostgreSQL
 steps:
   - { fault: process, target: any-replica, process: postmaster, signal: kill, hold: 5s }
   - heal: all

@@ -12,6 +12,11 @@ hazard: >
   Until Patroni's next HA cycle, the replica takes writes from clients that connect to it directly. These writes never
   reach the leader. With PostgreSQL 14, pg_rewind can find nothing to rewind, and the replica then needs a reinit.
 tags: [replica, hazard, acceptance]
+acceptance:
+  needs: [replica]
+  order: 155
+  hits: a replica
+  onlyOnCopy: It makes a second primary, whose writes are lost.
 steps:
   - { exec: pg_ctl promote --no-wait, user: postgres, target: any-replica, hold: 5s }
 expect:

@@ -8,6 +8,11 @@ description: >
   unless they have another proxy. Nothing may fail over.
 reference: docs/reference/findings.md#haproxy-start
 tags: [proxy, acceptance]
+acceptance:
+  needs: [haproxy]
+  decides: [rto]
+  order: 34
+  hits: HAProxy
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill

@@ -9,7 +9,12 @@ description: >
   there: they are refused until PgBouncer is back. The unit of Debian 12 has no Restart=, so there it stays down, while
   Patroni and HAProxy find the leader healthy.
 reference: HAProxy's check does not see PgBouncer
-tags: [pgbouncer, process, routes]
+tags: [pgbouncer, process, routes, acceptance]
+acceptance:
+  needs: [pgbouncer]
+  decides: [rto]
+  order: 35
+  hits: PgBouncer
 stack: { topology: routes, profile: fast, routes: [haproxy-pgbouncer] }
 steps:
   - fault: process

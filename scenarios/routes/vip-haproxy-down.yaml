@@ -8,7 +8,12 @@ description: >
   priorities of 100 and 90: without it the host still has 100, and the other one 92. So the virtual IP never moves,
   and clients are refused for as long as HAProxy is down.
 reference: keepalived.conf(5) weight
-tags: [proxy, vip]
+tags: [proxy, vip, acceptance]
+acceptance:
+  needs: [virtual-ip, haproxy]
+  decides: [rto]
+  order: 36
+  hits: the virtual IP's proxy
 hazard: >
   With weight 2 the check of HAProxy changes nothing: the priorities differ by 10. A weight above 10 closes this
   (vip-haproxy-down-weight).

@@ -9,7 +9,12 @@ description: >
   advertisement for 3 × advert_int + skew and takes the virtual IP. Clients are on the stack's network and learn of
   it by gratuitous ARP. The first host is preferred, so the virtual IP goes back to it.
 reference: RFC 5798 6.1
-tags: [proxy, vip]
+tags: [proxy, vip, acceptance]
+acceptance:
+  needs: [virtual-ip]
+  decides: [rto]
+  order: 125
+  hits: the virtual IP's host
 stack: { topology: routes, profile: fast, routes: [keepalived-vip] }
 steps:
   - fault: kill

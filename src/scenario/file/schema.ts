@@ -19,6 +19,7 @@ import { userOptionsSchema } from './user-options.js';
 import { expectSchema } from './expect-schema.js';
 import { builtInShape } from './built-in-schema.js';
 import { filesSaySchema } from './files-say.js';
+import { acceptanceSchema } from './acceptance-schema.js';
 
 /** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */
 
@@ -43,6 +44,7 @@ const plainSchema = z.strictObject({
     .optional()
     .describe('The source of what it expects: a document, or an issue such as patroni#1371.'),
   tags: z.array(z.string()).default([]),
+  acceptance: acceptanceSchema.optional(),
   hazard: z
     .string()
     .optional()
@@ -161,11 +163,6 @@ const plainSchema = z.strictObject({
     description: 'Lower the rates of `load` before the first fault if the machine cannot sustain them.',
     ifAbsent: '`true`, unless a rate is set or a count in `expect` depends on it',
   }),
-  isDrill: z
-    .literal(true)
-    .optional()
-    .meta({ readOnly: true })
-    .describe('Set by `audit` and `drill`: the run looks for every harm, and a failed check stands if it is aborted.'),
   hasCaller: z
     .literal(true)
     .optional()
