@@ -163,6 +163,11 @@ const plainSchema = z.strictObject({
     description: 'Lower the rates of `load` before the first fault if the machine cannot sustain them.',
     ifAbsent: '`true`, unless a rate is set or a count in `expect` depends on it',
   }),
+  isDrill: z
+    .literal(true)
+    .optional()
+    .meta({ readOnly: true })
+    .describe('Set by `audit` and `drill`: the run looks for every harm, and a failed check stands if it is aborted.'),
   hasCaller: z
     .literal(true)
     .optional()
