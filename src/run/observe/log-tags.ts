@@ -33,6 +33,8 @@ const TAGS: readonly [LogTag, RegExp][] = [
   ['wal-removed', /could not receive data from WAL stream: .* has already been removed/],
   ['wal-removed', /could not start WAL streaming: .*can no longer access replication slot/],
   ['wal-ahead', /could not receive data from WAL stream: .* is ahead of the WAL flush position/],
+  // Since 14.25, 15.20, 16.16, 17.12 and 18.7, the receiver finds a gap of up to one segment by itself.
+  ['wal-ahead', /ahead of the upstream server's flush position/],
   ['slot-missing', /could not start WAL streaming: .*replication slot .* does not exist/],
   ['data-unusable', /but system ID is invalid|system ID mismatch, node/],
   ['data-damaged', /could not locate a valid checkpoint record|WAL contains references to invalid pages/],
