@@ -19,6 +19,7 @@ import { Hosts } from './hosts.js';
 import { PROGRAM_KINDS } from './registry.js';
 import { Findings } from '../cluster/source/section.js';
 import type { Source } from '../cluster/source/source.js';
+import { placeInSites } from './sites.js';
 import { findSharedMachines } from './shared-machines.js';
 
 /** What a step of `loadDeployment` may ask for, once an earlier step has added it. */
@@ -59,7 +60,9 @@ export async function loadDeployment(source: Source, findings: Findings): Promis
   const programs = { patroni, etcd, virtualIp, haproxy, pgbouncer: resolvePgbouncer(withHaproxy) };
   const sharedMachines = findSharedMachines(source, programs, nodes.network, findings);
   if (sharedMachines) patroni.layout.sharedMachines = sharedMachines;
-  return { ...assembleDeployment(programs, etcd.members?.size), parsed, nodes };
+  const deployment = assembleDeployment(programs, etcd.members?.size);
+  placeInSites(deployment, withHaproxy);
+  return { ...deployment, parsed, nodes };
 }
 
 async function parseFiles(source: Source, findings: Findings): Promise<ParsedFiles> {

@@ -33,6 +33,7 @@ import { REST_CALLER_RULES } from './kinds/rest-callers.js';
 import { shortRetryTimeout } from './kinds/short-retry-timeout.js';
 import { pooledReads } from './kinds/pooled-reads.js';
 import { singleReadReplica } from './kinds/single-read-replica.js';
+import { SITE_RULES } from './kinds/sites.js';
 import { slowCrashRecovery } from './kinds/slow-crash-recovery.js';
 import { slowFailover } from './kinds/slow-failover.js';
 import { socketInDataDir } from './kinds/socket-in-data-dir.js';
@@ -85,6 +86,7 @@ export const PROBLEMS: readonly Problem[] = [
   strictTwoNodes,
   noSpareStandby,
   strictNosync,
+  ...SITE_RULES,
   asynchronous,
   noFullPageWrites,
   noFsync,

@@ -49,6 +49,8 @@ export type Situation =
   | 'leader-silent'
   | 'leader-demotes'
   | 'host-lost'
+  | 'leader-site-lost'
+  | 'other-site-lost'
   | 'network-blip'
   | 'patroni-hangs'
   | 'patroni-dies'

@@ -2,7 +2,7 @@
 type Core = 'leader-kill' | 'leader-stop' | 'leader-network-loss' | 'patroni-kill' | 'etcd-quorum-loss';
 
 /** Rows of the acceptance test that only some set-ups run. */
-type Further = 'haproxy-kill' | 'replica-promoted';
+type Further = 'haproxy-kill' | 'replica-promoted' | 'leader-site-loss' | 'other-site-loss';
 
 /** Failures in which no leader key expires. */
 type Tight = 'postmaster-kill' | 'switchover' | 'replica-network-loss';
@@ -26,6 +26,9 @@ export interface Answer {
   limit?: string;
 }
 
+/** An answer whose printed fix is followed, with the verdict after it. */
+type Followed = Answer & Pick<Cell, 'afterFix'>;
+
 /** One mistake, which replaces `from` with `to` in the files that match `file`. */
 interface Mistake extends Omit<Answer, 'verdict'> {
   file: RegExp;
@@ -39,7 +42,7 @@ export interface Setup {
   router: string;
   /** The line that decides most of the sound set-up's results. */
   line: Line;
-  sound: Readonly<Record<'leader-kill', Answer> & Partial<Record<Scenario, Answer>>>;
+  sound: Readonly<Record<'leader-kill', Answer> & Partial<Record<Scenario, Followed>>>;
   /** It makes `leader-kill` fail. The deciding line is the changed one, unless `line` names another. */
   mistake?: Mistake;
   /** Limits that the sound files miss because of their timers. */

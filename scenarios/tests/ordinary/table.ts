@@ -308,6 +308,28 @@ const TABLE: Readonly<Record<string, Setup>> = {
       outage: 'cut-short',
     },
   },
+  // Both need Patroni 5, whose strict mode takes up to loop_wait to name a new leader's standby. etcd's leader dies too.
+  'three-sites': {
+    limit: '--rto 45s --rpo 0',
+    router: 'haproxy',
+    line: ttl(20),
+    sound: {
+      'leader-kill': pass(18, 41),
+      'leader-site-loss': pass(18, 41),
+      'other-site-loss': pass(18, 28),
+    },
+  },
+  'two-sites': {
+    limit: '--rto 45s --rpo 0',
+    router: 'haproxy',
+    line: { file: /\.yml$/, text: 'synchronous_cross_site: remote_only' },
+    // The site that is left has two nodes, but remote_only lets neither be the other's synchronous standby.
+    sound: {
+      'leader-kill': pass(18, 37),
+      'leader-site-loss': { verdict: 'fail', outage: 'endless', afterFix: 'pass' },
+      'other-site-loss': { verdict: 'fail', outage: 'endless', afterFix: 'pass' },
+    },
+  },
 };
 
 export const CELLS = listCells(TABLE);

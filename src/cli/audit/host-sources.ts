@@ -3,7 +3,13 @@ import { NOT_ON_PROJECTS } from '../../commands/request/parts.js';
 import { SOURCE_FILES } from '../options/options.js';
 import { addSshOptions } from '../options/ssh-options.js';
 import { addKubeOptions } from '../options/kube-options.js';
-import { parseEntry, parseExtraVars, parseNodes, parseWatchdog } from '../../deployment/input/parse-facts.js';
+import {
+  parseEntry,
+  parseExtraVars,
+  parseNodes,
+  parseSite,
+  parseWatchdog,
+} from '../../deployment/input/parse-facts.js';
 
 const OTHER_SOURCES = [...SOURCE_FILES, 'stack', 'compose'];
 
@@ -37,6 +43,9 @@ function addFactOptions(command: Command, conflicts: readonly string[]): Command
     )
     .addOption(
       option('--entry <haproxy|pgbouncer>', 'which of the two the applications connect to').argParser(parseEntry),
+    )
+    .addOption(
+      new Option('--site <name=hosts>', 'the hosts of a site, where the files do not tell').argParser(parseSite),
     )
     .addOption(option('--extra-vars <name=value>', 'a variable or fact of Ansible').argParser(parseExtraVars));
 }

@@ -35,9 +35,9 @@ export async function importCommand(url: string | undefined, given: ImportComman
     throw new UsageError(`expected the files of a cluster, got the stack file ${sources.stack}`, {
       hint: 'It needs no import: give it to `run` as --config FILE, or to `audit` as --stack FILE.',
     });
-  const { via, running, watchdog, nodes, entry } = options;
+  const { via, running, watchdog, nodes, entry, site } = options;
   const { imported, stack } = await importCluster(
-    { ...sources, rest, hosts, via, running, watchdog, nodes, entry },
+    { ...sources, rest, hosts, via, running, watchdog, nodes, entry, site },
     { chosen: {}, provide: (packages) => provideReleases(packages, notify) },
   );
   const summary = summarizeConfig({ stack }, await resolveStack(stack), 'the stack file');
@@ -74,6 +74,7 @@ function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions
     watchdog,
     nodes: nodes?.toString(),
     entry,
+    site: Object.entries(options.site ?? {}).map(([name, hosts]) => `${name}=${hosts.join()}`),
     running,
   });
   return ['patroni-chaos import', rest && 'URL', ...(options.paths ?? []).map(shellQuoted), flags]

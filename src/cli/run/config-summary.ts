@@ -3,6 +3,8 @@ import { modelOf } from '../../cluster/components/router-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
 import { ASSUMED_VERSION, BIN_DIR_VERSION, isHarmless, type Change } from '../../cluster/topology/changes.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
+import { listSites } from '../../cluster/topology/layout-sites.js';
+import { showNode } from '../../core/node-names.js';
 import { plural } from '../../core/units.js';
 import { DEFAULT_SUITE, findPatroniRelease, findPostgresqlMajor } from '../../core/packages.js';
 import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
@@ -45,6 +47,7 @@ export function summarizeConfig(
   return [
     [`${title} (details in ${details}):`, clip(`${title}:`, width)].find((line) => line.length <= width),
     `  ${describeShape(stack, resolved)}`,
+    ...describeSites(stack),
     ...list('Also runs', listOtherPrograms(stack, resolved)),
     `  Versions: ${describeVersions(stack, assumed.includes('versions'))}`,
     ...describeReplacedTimers(differences),
@@ -54,6 +57,13 @@ export function summarizeConfig(
     ]),
     ...list('Changed or left out', sorted.filter((one) => !isAssumed(one)).map(locate)),
   ].join('\n');
+}
+
+/** A line for each site, with the programs that are lost with it. */
+function describeSites({ layout, nodeNames }: Scenario['stack']): string[] {
+  return [...listSites(layout)].map(
+    ([site, programs]) => `  Site ${site}: ${programs.map((one) => showNode(one, nodeNames)).join(', ')}`,
+  );
 }
 
 function describeReplacedTimers(differences: readonly Change[]): string[] {

@@ -40,6 +40,7 @@ export const topologySchema = z.strictObject({
         name: z.string(),
         role: z.enum(NODE_ROLES),
         site: z.enum(SITES).optional(),
+        zone: z.string().optional().describe('Of a twin: the site of one Patroni cluster in which the service is.'),
         host: z.string().optional().describe('Services with the same one stand for programs of one host.'),
         ports: z.record(z.string(), port),
       }),

@@ -7,16 +7,19 @@ export interface Facts {
   nodes?: number | undefined;
   /** What the applications connect to, where neither program leads to the other. */
   entry?: Source['entry'];
+  /** The hosts of each site, by their addresses or names. */
+  site?: Source['sites'];
 }
 
 export const WATCHDOG_OPTION = '--watchdog present|absent';
 export const NODES_OPTION = '--nodes N';
+export const SITE_OPTION = '--site NAME=HOSTS';
 export const ENTRY_OPTION = '--entry haproxy|pgbouncer';
 /** Stands in place of an option where neither an answer nor the reading of a cluster settles a doubt. */
 export const DRILL_OPTION = 'patroni-chaos drill';
 
 /** Returns the source with these facts, and without the doubts that they answer. */
-export function applyFacts(source: Source, { watchdog, nodes, entry }: Facts): Source {
+export function applyFacts(source: Source, { watchdog, nodes, entry, site }: Facts): Source {
   const stateDevice = (launch: Launch): Launch => {
     if (watchdog === undefined || launch.program !== 'patroni') return launch;
     // A source may know why there is none, which decides the fix.
@@ -27,6 +30,7 @@ export function applyFacts(source: Source, { watchdog, nodes, entry }: Facts): S
     ...source,
     launches: source.launches.map(stateDevice),
     entry: entry ?? source.entry,
+    sites: site ?? source.sites,
     nodeCount: nodes ?? source.nodeCount,
     differences: source.differences.filter(({ option }) => nodes === undefined || option !== NODES_OPTION),
   };

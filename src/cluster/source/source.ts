@@ -120,6 +120,10 @@ export interface Source {
   /** The releases that `--running` or the launches state. */
   releases: Running | undefined;
   substitutes?: Substitutes | undefined;
+  /** The hosts that the user has placed in each site, by their addresses or names. */
+  sites?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** The releases that an option chooses for the twin, whichever the user runs. */
+  chosen?: { patroni?: string | undefined; postgresql?: number | undefined } | undefined;
   /** HAProxy's port for writes, then that for reads. */
   via?: readonly string[] | undefined;
   /** What the source could not read, or has assumed. */

@@ -73,9 +73,17 @@ const archiveUse = z.strictObject({
   isFatal: z.boolean().optional().describe('It then exits with a code above 125, which stops PostgreSQL.'),
 });
 
+const siteName = z.string().min(1);
+const anyProgram = z.string().regex(/^(patroni|dcs|proxy)[1-9]$/, 'expected patroni1, dcs1 or proxy1');
+
 const node = z.strictObject({
   cluster: z.int().min(1).optional().describe('Nodes with the same scope and namespace have the same number; 1.'),
   name: program.optional().describe('The earlier node whose name it has too.'),
+  site: siteName.optional().describe("Patroni's `site`."),
+  otherKeys: z
+    .record(z.string(), z.unknown())
+    .optional()
+    .describe('Further keys of its patroni.yml, which it gets as they are: { restapi: { request_queue_size: 20 } }.'),
   dcs: z.array(address).optional().describe('The members of the DCS that it lists.'),
   agentIsServer: z
     .boolean()
@@ -141,9 +149,13 @@ export const layoutSchema = z
     nodes: z.record(program, node).default({}),
     sharedHosts: z.array(z.array(program).min(2)).optional().describe('Programs on one host: [[patroni1, dcs1]].'),
     sharedMachines: z
-      .array(z.array(z.string().regex(/^(patroni|dcs|proxy)[1-9]$/, 'expected patroni1, dcs1 or proxy1')).min(2))
+      .array(z.array(anyProgram).min(2))
       .optional()
       .describe('Containers on one machine. They fail together, but each has its own addresses and loopback.'),
+    sites: z
+      .record(siteName, z.array(anyProgram))
+      .optional()
+      .describe('The hosts of each site, beside those of the nodes whose `site` says so: { east: [dcs1, proxy1] }.'),
     initdb: z
       .strictObject({
         checksums: z.boolean().optional(),

@@ -17,7 +17,7 @@ import {
 const MAPPING = { error: 'expected a map of names and values' };
 const SCALAR = { error: 'expected a string, a number, true or false' };
 const scalar = z.union([z.string(), z.number(), z.boolean()], SCALAR);
-const localSection = z.strictObject({
+const localSection = z.looseObject({
   parameters: z.record(z.string(), scalar, MAPPING).optional(),
   recovery_conf: z.record(z.string(), scalar, MAPPING).optional(),
   use_pg_rewind: z.boolean().optional(),
@@ -50,6 +50,9 @@ export const passThroughShape = {
       "postgresql: of a node's own patroni.yml: patroni3: { recovery_conf: { recovery_min_apply_delay: 1h } }.",
     ),
 };
+
+/** The keys of a node's section `local` whose values are checked. */
+export const LOCAL_NAMES: readonly string[] = Object.keys(localSection.shape);
 
 type SnakeCase<Name extends string> = Name extends `${infer First}${infer Rest}`
   ? `${First extends Lowercase<First> ? First : `_${Lowercase<First>}`}${SnakeCase<Rest>}`

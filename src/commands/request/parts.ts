@@ -33,7 +33,7 @@ function all<Name extends string, Kind extends string>(kind: Kind, ...names: Nam
 export const SOURCE: Part<SourceOptions> = {
   ...all('stored', 'url', 'patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'cluster', 'running'),
   ...all('stored', 'paths', 'inventory', 'etcd', 'keepalived', 'vipManager', 'cacert', 'cert', 'key', 'insecure'),
-  ...all('stored', 'watchdog', 'nodes', 'entry', 'extraVars', 'runningProject'),
+  ...all('stored', 'watchdog', 'nodes', 'entry', 'site', 'extraVars', 'runningProject'),
 };
 
 export const PLACE: Part<PlaceOptions> = all('stored', 'ssh', 'sshConfig', 'kube', 'context', 'kubeconfig', 'via');

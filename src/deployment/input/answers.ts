@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { didYouMean } from '../../core/nearest.js';
 import { refusal, type YamlSource } from '../../core/yaml/source.js';
 import { namesPlace } from '../../targets/place.js';
-import { parseEntry, parseExtraVars, parseNodes, parseRunning, parseWatchdog } from './parse-facts.js';
+import { parseEntry, parseExtraVars, parseNodes, parseRunning, parseSite, parseWatchdog } from './parse-facts.js';
 import { readUserText } from '../../core/user-text.js';
 import { readYaml } from '../../core/yaml/read.js';
 
@@ -35,6 +35,7 @@ const FACTS: Readonly<Record<string, AddFact>> = {
   '--watchdog': (text) => ({ watchdog: parseWatchdog(text) }),
   '--nodes': (text) => ({ nodes: parseNodes(text) }),
   '--entry': (text) => ({ entry: parseEntry(text) }),
+  '--site': (text, { site }) => ({ site: parseSite(text, site) }),
   '--running': (text, { running }) => ({ running: parseRunning(text, running) }),
   '--extra-vars': (text, { extraVars }) => ({ extraVars: parseExtraVars(text, extraVars) }),
   '--cluster': (cluster) => ({ cluster }),
@@ -79,6 +80,7 @@ function mergeFacts<Later extends Facts>(earlier: Facts, later: Later): Later {
     ...earlier,
     ...given,
     ...(earlier.running && { running: { ...earlier.running, ...later.running } }),
+    ...(earlier.site && { site: { ...earlier.site, ...later.site } }),
     ...(earlier.extraVars && { extraVars: { ...earlier.extraVars, ...later.extraVars } }),
   };
 }

@@ -27,6 +27,9 @@ import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../cluster/components/patroni/values.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';
 import { exposureOf, usesEtcd } from '../../verdict/measure/cluster/software.js';
+import { isSince, SITES_SINCE } from '../../cluster/components/patroni/versions.js';
+import { listSites } from '../../cluster/topology/layout-sites.js';
+import type { Configuration } from '../../verdict/hazards/promises.js';
 import { judgeCommits } from '../../cluster/state/commits.js';
 
 /** What the rules and the promises go by. Of a compose project, only the settings of the table are known. */
@@ -52,6 +55,7 @@ export async function configurationOf(input: Input): Promise<TimedConfiguration>
       repairsDiverged: written.rewind !== 'off' && written.rewind !== 'no-hints',
     },
     nodes: nodes.map((name) => ({ name, label: labelOf(input, name), tags: readTags(stack.tags?.[name], version) })),
+    ...readSites(stack, version, settings.synchronousNodeCount),
     dcsMembers: dcs?.members,
     isDcsOfPods: dcs?.model.name === DCS_OF_PODS,
     dcsInForce: config.dcs,
@@ -73,6 +77,14 @@ export async function configurationOf(input: Input): Promise<TimedConfiguration>
     skippingCommits: commits?.skipping,
     ...written,
   };
+}
+
+function readSites({ layout, patroni }: Stack, version: string, standbyCount: number): Pick<Configuration, 'sites'> {
+  const programs = listSites(layout);
+  if (programs.size === 0) return {};
+  const nodes = isSince(version, SITES_SINCE) ? Object.entries(layout?.nodes ?? {}) : [];
+  const ofPatroni = Object.fromEntries(nodes.map(([node, { site }]) => [node, site]));
+  return { sites: { programs, ofPatroni, crossSite: readDynamicConfig(patroni).synchronous_cross_site, standbyCount } };
 }
 
 /** The judge's upper bound of the write outage when the leader fails in that way. */

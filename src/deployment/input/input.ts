@@ -128,7 +128,7 @@ async function readSources(options: InputOptions, sources: FoundSources['sources
   }
   const rest = url === undefined ? undefined : restEndpoint(url, options);
   const hosts = options.paths ? undefined : await readTarget({ ...options, readWal });
-  const exact = await importWithDefaults({ ...options, ...sources, rest, hosts });
+  const exact = await importWithDefaults({ ...options, ...sources, rest, hosts, packages: options });
   const wal = rest ? await readWal(await discoverCluster(rest), []) : hosts?.wal;
   const stack = await parseImported(exact, options);
   const imported = await applySubstitutes(exact, await options.substitute?.(stack));

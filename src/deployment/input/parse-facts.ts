@@ -19,6 +19,15 @@ export function parseEntry(text: string): NonNullable<Facts['entry']> {
   throw new InvalidArgumentError('Expected haproxy or pgbouncer.');
 }
 
+/** Adds to what earlier uses of the option have said. The hosts may be a list in JSON, as the file of answers gives it. */
+export function parseSite(text: string, before: Facts['site'] = {}): NonNullable<Facts['site']> {
+  const [, name = '', list = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+  const [site, hosts] = [name.trim(), list.split(/[\s,"]+|^\[|]$/).filter(Boolean)];
+  if (site === '' || site === 'NAME' || hosts.length === 0 || hosts.includes('HOSTS'))
+    throw new InvalidArgumentError('Expected the name of a site with its hosts: east=192.0.2.21,haproxy.');
+  return { ...before, [site]: [...(Object.hasOwn(before, site) ? (before[site] ?? []) : []), ...hosts] };
+}
+
 export function parseNodes(text: string): number {
   if (/^\d+$/.test(text.trim()) && Number(text) >= 1 && Number(text) <= MOST_NODES) return Number(text);
   throw new InvalidArgumentError(`Expected a number from 1 to ${MOST_NODES}.`);

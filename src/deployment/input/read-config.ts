@@ -30,7 +30,7 @@ export async function importCluster(
   sources: Sources,
   { chosen, provide }: Omit<ReadOptions, 'log'>,
 ): Promise<{ imported: ImportedStack; stack: Stack }> {
-  const exact = await importStack(sources);
+  const exact = await importStack({ ...sources, packages: chosen });
   const stack = await parseImported(exact, sources);
   const imported = await applySubstitutes(exact, await findSubstitutes(stack, chosen, provide));
   return { imported, stack: imported === exact ? stack : await parseImported(imported, sources) };

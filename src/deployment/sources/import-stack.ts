@@ -26,7 +26,7 @@ export interface ImportedStack {
  * @throws UsageError or EnvironmentError, as discoverCluster, and for a file that is not what it should be.
  */
 export async function importStack(sources: Sources): Promise<ImportedStack> {
-  if (Object.values(sources).every((source) => source === undefined)) {
+  if (Object.values({ ...sources, packages: undefined }).every((source) => source === undefined)) {
     throw new UsageError(
       "expected the URL of Patroni's REST API, a folder or files of the cluster, or --ssh or --kube",
       {

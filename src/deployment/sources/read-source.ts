@@ -11,6 +11,13 @@ import type { Launch, Source } from '../../cluster/source/source.js';
 import { type Change } from '../../cluster/topology/changes.js';
 import { MOVERS } from '../../cluster/topology/programs/program.js';
 import type { HttpEndpoint } from '../../core/http.js';
+import {
+  DEFAULT_SUITE,
+  findPatroniRelease,
+  findPostgresqlMajor,
+  type Packages,
+  type Suite,
+} from '../../core/packages.js';
 import { readUserText } from '../../core/user-text.js';
 import { OPTION_KEYS } from './folder/file-list.js';
 import { applyProxyUnits } from './proxy-units.js';
@@ -53,6 +60,8 @@ export interface Sources extends Facts {
   differences?: readonly Change[] | undefined;
   /** What the REST API tells wins. */
   running?: Running | undefined;
+  /** The options that choose the twin's packages. */
+  packages?: Partial<Pick<Packages, 'versions' | 'patroniSource'>> & { suite?: Suite | undefined };
 }
 
 /** Reads all that the options name. @throws as importStack */
@@ -92,10 +101,22 @@ export async function readSource(sources: Sources, refusesBroken: boolean): Prom
       ...sources.running,
       ...hosts?.running,
     },
+    chosen: readChosenReleases(sources.packages),
     differences: [...(deployed?.differences ?? []), ...(sources.differences ?? []), ...findings.changes],
     given: { envFiles: sources.envFile ?? [], releases: sources.running },
   };
   return applyFacts(source, sources);
+}
+
+/** A checkout has no number. Its name sorts after all numbers, so it counts as newer than any release that we know. */
+function readChosenReleases({ suite, versions, patroniSource }: Sources['packages'] = {}): Source['chosen'] {
+  const packages = { suite: suite ?? DEFAULT_SUITE, versions };
+  const isChosen = (program: string): boolean => (versions?.[program] ?? suite) !== undefined;
+  const release = isChosen('patroni') ? findPatroniRelease(packages) : undefined;
+  return {
+    patroni: patroniSource === undefined ? release : 'from your checkout',
+    postgresql: isChosen('postgresql') ? findPostgresqlMajor(packages) : undefined,
+  };
 }
 
 /** One configuration that stands in for that of a Compose service runs in each container of that service. */

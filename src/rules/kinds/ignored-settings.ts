@@ -2,7 +2,6 @@ import { readDynamicConfig, SCALAR_NAMES } from '../../cluster/components/patron
 import type { Ignored } from '../../cluster/components/patroni/ignored.js';
 import { malformedInDynamic, malformedInFile } from '../../deployment/programs/patroni/malformed-settings.js';
 import {
-  byRoleUnknownTo,
   misplacedInDynamic,
   misplacedInFile,
   unknownTo,
@@ -22,25 +21,37 @@ const SEVERITY_OF: Record<NonNullable<Ignored['harm']>, Severity> = {
   stops: 'no-failover',
 };
 
+const REWRITE = 'remove each of these, or write it where and as Patroni reads it';
+const UPGRADE = 'upgrade Patroni to a release that reads the newer settings';
+const REWRITE_OTHERS = 'remove each of the others, or write it where and as Patroni reads it';
+
 export const ignoredSettings = fileRule('ignored-settings', (files, subject) => {
   const { dynamic, nodes } = files;
   const { version } = subject.configuration;
-  const placed = ({ path, text, harm }: Ignored, node?: string) => {
+  const { namedRelease } = files.deployment.patroni;
+  const placed = ({ path, text, harm, since }: Ignored, node?: string) => {
     const setting: Setting =
       node === undefined ? { of: 'dynamic', path, isAsStored: true } : { of: 'node', node, path };
-    return { text, harm, setting, severity: harm ? SEVERITY_OF[harm] : severityOfIgnored(path.join(' '), subject) };
+    return {
+      text,
+      harm,
+      since,
+      setting,
+      severity: harm ? SEVERITY_OF[harm] : severityOfIgnored(path.join(' '), subject),
+    };
   };
   const all = [
     ...[
-      ...misplacedInDynamic(dynamic),
+      ...misplacedInDynamic(dynamic, namedRelease),
       ...malformedInDynamic(dynamic),
-      ...unknownTo(version, dynamic),
-      ...byRoleUnknownTo(version, dynamic),
+      ...unknownTo(version, dynamic, 'dynamic'),
     ].map((one) => placed(one)),
     ...nodes.flatMap(({ name, written = {} }) =>
-      [...misplacedInFile(written, dynamic), ...malformedInFile(written), ...byRoleUnknownTo(version, written)].map(
-        (one) => placed(one, name),
-      ),
+      [
+        ...misplacedInFile(written, dynamic, namedRelease),
+        ...malformedInFile(written),
+        ...unknownTo(version, written, 'local'),
+      ].map((one) => placed(one, name)),
     ),
   ];
   const found = all.filter((one) => all.find(({ text }) => text === one.text) === one).toSorted(bySeverity);
@@ -52,7 +63,15 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
     cause: found[0].setting,
     rulesOut: found.some(({ harm }) => harm === 'stops') ? 'rto' : undefined,
     fix: {
-      edits: [byHand('remove each of these, or write it where and as Patroni reads it')],
+      edits: [
+        byHand(
+          found.every(({ since }) => since)
+            ? UPGRADE
+            : found.some(({ since }) => since)
+              ? `${UPGRADE}; ${REWRITE_OTHERS}`
+              : REWRITE,
+        ),
+      ],
       preconditions: [requirement('You want the value, and have audited a copy of the files with it.')],
       cost: 'A value that never had an effect comes into force. A parameter of PostgreSQL may need a restart.',
     },

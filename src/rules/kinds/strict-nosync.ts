@@ -13,7 +13,7 @@ export const strictNosync = rule('strict-nosync', ({ live }) => {
   const names = confirmers.map(({ name }) => name).join(', ');
   const text =
     `synchronous_mode_strict: after a failover only ${names} (nosync) could confirm commits. Releases up to 4.1 let ` +
-    'it; a later Patroni takes no writes until the old leader is back';
+    'it; Patroni 5 takes no writes until the old leader is back';
   return {
     title: 'After a failover, only nosync nodes could confirm',
     severity: 'advice',

@@ -4,6 +4,7 @@ import { timeout } from '../../core/timeouts.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 import type { Input } from '../../deployment/input/input.js';
 import { findPart } from '../../scenario/faults/selectors.js';
+import { hitsSite } from '../../scenario/faults/whole-host.js';
 import type { WantedPlacement } from '../../scenario/file/placement.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { listFaults } from '../../scenario/file/steps.js';
@@ -58,7 +59,10 @@ function arrangeWorstCase(question: Question): void {
   const { scenario, failure, standard } = question;
   const firstLeader = scenario.stack.firstLeader ?? findWorstLeader(failure, scenario.stack, standard);
   if (firstLeader !== undefined) scenario.stack = { ...scenario.stack, firstLeader };
-  const placement = hasSharedHosts(scenario.stack) ? findWorstPlacement(question) : undefined;
+  const placement =
+    hasSharedHosts(scenario.stack) || listFaults(scenario.steps).some(hitsSite)
+      ? findWorstPlacement(question)
+      : undefined;
   if (placement) scenario.placement ??= placement;
   // An outage that misses the RTO is still measured, up to twice the RTO.
   const twiceMs = Math.min(2 * (scenario.userOptions?.rtoMs ?? 0), timeout('failover'));
@@ -77,6 +81,7 @@ function findWorstPlacement({ scenario, failure, standard }: Question): WantedPl
   // Sessions that a virtual IP leaves behind are excused, which would hide a proxy that lets them hang.
   if (situations.includes('leader-gone'))
     return placeWithDcsLeader('leader', situations.includes('leader-silent') ? 'other-host' : 'same-host', standard);
+  if (situations.includes('other-site-lost')) return placeWithDcsLeader('remote-replica', 'other-host', standard);
   const hitsStandby = faults.some(({ target }) => target === 'commit-standby' || target === 'sync-standby');
   return hitsStandby ? placeWithDcsLeader('commit-standby', 'other-host', standard) : undefined;
 }

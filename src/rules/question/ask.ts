@@ -4,6 +4,7 @@ import { CLIENT_PORT } from '../../deployment/programs/pgbouncer/on-route.js';
 import { POSTGRES_CONF } from '../../deployment/sources/folder/postgres-conf.js';
 import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
 import { findHiddenVariables, findOverruling, isLeftOut } from '../weigh/untested.js';
+import { HOSTS_OF_SITES } from '../../deployment/sites.js';
 import { formatList } from '../../deployment/describe.js';
 import { ANSWERS_FILE, isAnswerable } from '../../deployment/input/answers.js';
 import type { Answer, OpenQuestion } from '../../scenario/file/files-say.js';
@@ -69,6 +70,15 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
       text: 'Move it to postgresql.parameters in patroni.yml to have it tested, or remove it and reload PostgreSQL.',
     },
     ifNot: accept(subject.name, 'no node has it in force', question),
+  }),
+  [HOSTS_OF_SITES]: ({ was }, question) => ({
+    text: `What is ${was}? Your files do not tell, and a site takes its hosts with it.`,
+    ifSo: question.input.imported
+      ? {
+          text: `Add a line for each site to ${question.input.answersFile ?? ANSWERS_FILE}. A site need not have a Patroni node:`,
+          line: '--site NAME: [HOSTS]',
+        }
+      : { text: 'List them under `layout.sites` in the stack file, and remove this assumption from its `changes`.' },
   }),
   'data-checksums': (subject, question) => ({
     text: 'Does `SHOW data_checksums` say on? Without checksums or wal_log_hints, pg_rewind cannot run.',

@@ -1,6 +1,7 @@
 import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
 import { findPart } from '../../scenario/faults/selectors.js';
+import { hitsSite } from '../../scenario/faults/whole-host.js';
 import { losesDcs } from '../../scenario/file/departures.js';
 import type { FaultStep, Scenario } from '../../scenario/file/schema.js';
 import { listFaults, withStepTargets } from '../../scenario/file/steps.js';
@@ -14,6 +15,8 @@ import { listMachines } from '../../cluster/topology/layout.js';
 export function classifyFailure(scenario: Scenario, standard: Standard): Failure {
   const faults = listWithFullHolds(withStepTargets(scenario).steps);
   const found = new Set(faults.flatMap((step) => listSituations(step, scenario, standard)));
+  for (const step of faults.filter((one) => hitsSite(one) && isLasting(one)))
+    found.add(findPart(step.target) === 'leader' ? 'leader-site-lost' : 'other-site-lost');
   const cutsReplication = faults.some((step) => 'from' in step && step.from === 'leader');
   if (cutsReplication && found.has('leader-gone')) found.add('divergence');
   if (scenario.steps.some((step) => 'lead' in step)) found.add('handover');

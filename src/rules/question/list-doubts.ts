@@ -31,6 +31,7 @@ export function listFileDoubts(question: Question): FileDoubt[] {
 
 /** The situations in which each part is used. A part that is not listed is used in any failure. */
 const USED_IN: Readonly<Partial<Record<ClusterPart, readonly Situation[]>>> = {
+  sites: ['leader-site-lost', 'other-site-lost'],
   settings: ['leader-gone', 'postgres-dies', 'patroni-dies'],
   rejoin: ['leader-gone', 'handover', 'standby-gone', 'postgres-dies', 'patroni-dies'],
   promotion: ['leader-gone', 'handover', 'standby-gone', 'postgres-dies', 'patroni-dies', 'dcs-gone', 'holder-lost'],

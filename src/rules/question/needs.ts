@@ -1,3 +1,4 @@
+import { spansSites } from '../../cluster/topology/layout-sites.js';
 import type { AcceptanceEntry, Need } from '../../scenario/file/acceptance-schema.js';
 import type { Standard } from '../weigh/standard.js';
 
@@ -37,6 +38,10 @@ const NEEDS: Readonly<Record<Need, { what: string; isMet: (standard: Standard) =
     what: 'a port for reads with a limit of lag, of at most 256 MB',
     isMet: ({ configuration, promises }) =>
       configuration.proxy !== undefined && (promises.readLagBytes ?? Infinity) <= MOST_LAG_BYTES,
+  },
+  sites: {
+    what: 'nodes in several sites',
+    isMet: ({ configuration: { sites } }) => !!sites && spansSites(sites.programs),
   },
   'logical-slot': { what: 'a logical slot', isMet: ({ configuration }) => configuration.consumerSlot !== undefined },
 };

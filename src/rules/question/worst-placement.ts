@@ -3,6 +3,7 @@ import { downtimeMs, sparesPostgres, usesWatchdog } from '../../cluster/topology
 import type { Stack } from '../../deployment/input/input.js';
 import type { Position } from '../../history/placement.js';
 import type { WantedPlacement } from '../../scenario/file/placement.js';
+import { findEndangeredLeader } from '../site-losses.js';
 import type { Failure } from '../weigh/failure.js';
 import type { Standard } from '../weigh/standard.js';
 import { listAdvertisedMembers, membersOf } from '../../cluster/topology/programs/etcd/member.js';
@@ -39,7 +40,8 @@ function measureWeakness(node: string, { situations }: Failure, stack: Stack, { 
   }
   const losesLeader = situations.includes('leader-gone') && !situations.includes('holder-lost');
   if (!losesLeader) return 0;
-  const programs = listProgramsOnMachine(node, stack.layout);
+  const ofSite = configuration.sites?.programs.values().find((programs) => programs.includes(node));
+  const programs = (situations.includes('leader-site-lost') && ofSite) || listProgramsOnMachine(node, stack.layout);
   const advertised = listAdvertisedMembers(membersOf(stack.programs));
   const hasWholeDcs = advertised.length > 0 && advertised.every((host) => programs.includes(host));
   return programs.length + (hasWholeDcs ? 1000 : 0);
@@ -56,5 +58,10 @@ export function findWorstLeader(failure: Failure, stack: Stack, standard: Standa
   const measure = (node: string): number => measureWeakness(node, failure, stack, standard);
   const differ = new Set(candidates.map(measure)).size > 1;
   const [weakest] = differ ? candidates.filter(canLead).toSorted((a, b) => measure(b) - measure(a)) : [];
-  return standard.promises.leaderWithoutSuccessor?.name ?? weakest ?? stack.firstLeader;
+  return (
+    standard.promises.leaderWithoutSuccessor?.name ??
+    findEndangeredLeader(failure.situations, standard.configuration) ??
+    weakest ??
+    stack.firstLeader
+  );
 }

@@ -67,8 +67,8 @@ function filesOf(input: Input, edited: Input, configuration: Configuration, port
 }
 
 /**
- * A warning about a parameter that the user sets in `parameters_primary` points there, and is fixed by hand. The twin
- * has it among the plain parameters, where a fix would work on the twin alone.
+ * A warning about a parameter that the user sets in `parameters_primary` points there, and is fixed by hand. An edit
+ * of the plain parameters would not overrule it.
  */
 function withRoleSettings(input: Input, warning: Warning): Warning {
   const { fix, cause = fix?.edits[0] } = warning;

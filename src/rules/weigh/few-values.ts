@@ -70,7 +70,7 @@ const UNKNOWNS: readonly Unknown[] = [
     describe: (values) => `with ${formatAnyOf(values.map((value) => (value === '4' ? 'more' : value)))} nodes`,
   },
   defineRelease('etcd', 'etcd', ['3.3.27', '3.4.37', '3.5.16', '3.6.4']),
-  defineRelease('patroni', 'Patroni', ['2.1.7', '3.3.8', '4.0.7']),
+  defineRelease('patroni', 'Patroni', ['2.1.7', '3.3.8', '4.0.7', '5.0.0']),
   {
     option: '--show-config FILE',
     listValues: (source) => {

@@ -36,6 +36,8 @@ export function mayCause(
   if (part === 'dcs' && kind === 'outage' && isDemoted) return false;
   if (untested.kind === 'unread' && part !== 'way' && misses && AFFECTED[part].includes(misses)) return true;
   if (part === 'cluster') return kind === 'no-cluster';
+  // A host that the twin has outside all sites outlives each of them.
+  if (part === 'sites') return false;
   if (part === 'settings') return kind === 'loss';
   // A script that runs before a promotion may fence the old primary.
   if (part === 'promotion') return kind === 'no-lead' || (follows ?? kind) === 'split-brain';

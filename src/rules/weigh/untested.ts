@@ -21,6 +21,7 @@ export const AFFECTED: Readonly<Record<ClusterPart, readonly ObjectiveName[]>> =
   settings: ['rpo'],
   promotion: ['rto', 'integrity'],
   rejoin: ['integrity'],
+  sites: ['rto'],
   cluster: ['rto', 'rpo', 'one-primary', 'integrity'],
 };
 

@@ -9,6 +9,9 @@ import type { PassThroughSettings } from '../../cluster/components/settings.js';
 import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { Session, type SessionTarget } from '../../scenario/workload/session.js';
 import { isSameValue, type ServerParameter } from '../../cluster/components/patroni/postgres-value.js';
+import { parameterNames } from '../../cluster/components/patroni/parameter-names.js';
+import { dependsOnRole } from '../../cluster/components/patroni/role-parameters.js';
+import type { Topology } from '../../cluster/topology/topology.js';
 import { maskStack } from '../../cluster/topology/mask-stack.js';
 import { hideInParameter } from '../../cluster/components/patroni/written-secrets.js';
 
@@ -39,18 +42,35 @@ export async function confirmPassThrough(
   const each = patroniNodes(cluster).map(async (node) => {
     const target = direct[node.name];
     const own = free.local?.[node.name];
-    const parameters = target
-      ? await parameterProblems(target, { ...free.postgresql, ...own?.parameters }, own?.recovery_conf)
-      : [];
+    const wanted = listCertainParameters({ ...free.postgresql, ...own?.parameters }, free, cluster.topology);
+    const parameters = target ? await parameterProblems(target, wanted, own?.recovery_conf) : [];
     const problems = [...(await configProblems(node, free)), ...parameters, ...(await tagProblems(node, free))];
     return problems.map((problem) => `${node.name}: ${problem}`);
   });
   const problems = (await Promise.all(each)).flat();
-  if (problems.length === 0) return listPassThrough(maskStack(free));
+  if (problems.length === 0)
+    return listPassThrough(
+      maskStack({ ...free, postgresql: listCertainParameters(free.postgresql, free, cluster.topology) }),
+    );
   throw new UsageError(`settings of the scenario did not take effect: ${problems.join('\n')}`, {
     code: 'SETTINGS_NOT_IN_FORCE',
     hint: "Correct stack.patroni, stack.postgresql, stack.local or stack.tags; the nodes' logs show how Patroni read them.",
   });
+}
+
+/**
+ * Returns the parameters that have to be in force as they are written. One that Patroni sets by role need not. Nor
+ * need one of a twin that our table lacks: the user's Patroni drops it too, unless their PostgreSQL has it.
+ */
+export function listCertainParameters(
+  parameters: PassThroughSettings['postgresql'],
+  settings: PassThroughSettings,
+  { twin }: Pick<Topology, 'twin'>,
+): PassThroughSettings['postgresql'] {
+  const mayBeDropped = (name: string): boolean => !!twin && !name.includes('.') && !parameterNames().includes(name);
+  return Object.fromEntries(
+    Object.entries(parameters).filter(([name]) => !dependsOnRole(settings, name) && !mayBeDropped(name.toLowerCase())),
+  );
 }
 
 async function configProblems(node: StackNode, { patroni, postgresql }: PassThroughSettings): Promise<string[]> {

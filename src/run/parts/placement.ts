@@ -3,8 +3,9 @@ import { readTags } from '../../cluster/components/patroni/tags.js';
 import { seededRandom } from '../../core/random.js';
 import { isMisplaced } from '../../history/placement.js';
 import { resolveTarget, type ResolveContext } from '../../scenario/faults/resolve.js';
-import { sharesHost } from '../../scenario/faults/whole-host.js';
+import { findZone, hitsSite, sharesHost } from '../../scenario/faults/whole-host.js';
 import type { WantedPlacement } from '../../scenario/file/placement.js';
+import { listFaults } from '../../scenario/file/steps.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
 import { arrangePlacement, readPlacement, type Obstacles, type PlacementContext } from '../placement/arrange.js';
 import { listMovableRoles } from '../placement/roles.js';
@@ -47,13 +48,17 @@ function createContext(
   };
   const [members, all] = [patroniNodes(cluster), listMovableRoles(resolving)];
   const own = all.find(({ role }) => target === 'vip-holder' && role === 'virtualIp');
-  const canBeHit = (node: StackNode): boolean =>
-    (own?.carriers ?? members).some((one) => sharesHost(one, node, cluster));
+  // A site that fails as a whole is one host here.
+  const isOfSite = listFaults(scenario.steps).some(hitsSite);
+  const failsWith = (a: StackNode, b: StackNode): boolean =>
+    sharesHost(a, b, cluster) ||
+    (isOfSite && findZone(a, cluster) !== undefined && findZone(a, cluster) === findZone(b, cluster));
+  const canBeHit = (node: StackNode): boolean => (own?.carriers ?? members).some((one) => failsWith(one, node));
   const { firstLeader, tags } = scenario.stack;
   return {
     roles: all.filter((one) => one !== own && one.carriers.some(canBeHit)),
     findTarget: () => find(target),
-    sharesHost: (a, b) => sharesHost(a, b, cluster),
+    sharesHost: failsWith,
     candidates: firstLeader === undefined ? members.filter(({ name }) => !readTags(tags?.[name]).nofailover) : [],
     switchOver: async ({ name }) => {
       const before = await find('leader');

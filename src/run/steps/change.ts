@@ -1,3 +1,4 @@
+import { listCertainParameters } from '../config/pass-through-settings.js';
 import type { Cluster } from '../../cluster/components/cluster.js';
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
@@ -21,10 +22,11 @@ function changesUnderLoad({ steps }: Scenario): boolean {
  */
 export function listLastingParameters({
   scenario,
-  settings,
-}: Pick<RunOptions, 'scenario' | 'settings'>): PassThroughSettings['postgresql'] {
+  settings: { passThrough },
+  topology,
+}: Pick<RunOptions, 'scenario' | 'settings' | 'topology'>): PassThroughSettings['postgresql'] {
   const { before, after } = (changesUnderLoad(scenario) && scenario.change) || {};
-  const all = Object.entries(settings.passThrough?.postgresql ?? {});
+  const all = Object.entries(passThrough ? listCertainParameters(passThrough.postgresql, passThrough, topology) : {});
   return Object.fromEntries(all.filter(([name]) => before?.postgresql?.[name] === after?.postgresql?.[name]));
 }
 

@@ -15,6 +15,7 @@ import { undoKindOf } from './undo/registry.js';
 import { dcsOf } from '../../cluster/components/dcs-registry.js';
 import { prepareFault } from './prepare.js';
 import type { StoredUndo, AnyUndoKind } from './undo/define-undo.js';
+import { hitsSite } from './whole-host.js';
 import type { EffectTarget } from './effect.js';
 
 type Injection = InjectionOf<StoredUndo>;
@@ -125,7 +126,8 @@ export class Injector {
       return [];
     });
     await this.awaitFirst();
-    const hitsSeveral = ('wholeHost' in step && step.wholeHost === true) || targetsIn(step.target).length > 1;
+    const hitsSeveral =
+      ('wholeHost' in step && step.wholeHost === true) || hitsSite(step) || targetsIn(step.target).length > 1;
     const hit = prepared.filter(({ alsoHits }) => hitsSeveral || alsoHits).flatMap(nodesOf);
     const leaders = await dcsLeadersAmong(hit, this.context.cluster);
     if (prepared.length > 0) await awaitMoment?.(prepared.map(({ node }) => node));

@@ -14,7 +14,7 @@ import {
 import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
 import { isSelector, type Selector } from './selectors.js';
-import { sharesHost } from './whole-host.js';
+import { findZone, sharesHost } from './whole-host.js';
 import { atSite, eachSite, isSite, siteOf } from '../../cluster/components/sites.js';
 import { routerPrograms } from '../../cluster/components/routers.js';
 
@@ -96,6 +96,8 @@ async function select(role: Selector, stack: ResolveContext): Promise<StackNode[
     }
     case 'read-replica':
       return (await rankByReads(context)).filter(isFree).slice(0, 1);
+    case 'remote-replica':
+      return (await rankRemoteReplicas(context)).filter(isFree).slice(0, 1);
     case 'most-lagging':
       return mostLagging(context);
     case 'dcs-leader':
@@ -182,6 +184,29 @@ async function rankByReads(context: ResolveContext): Promise<StackNode[]> {
   const rank = ({ name, role }: PatroniMember): number => (read.includes(name) ? 0 : 2) + Number(role !== 'replica');
   const replicas = await membersOf(context, REPLICA_ROLES);
   return replicas.toSorted((a, b) => rank(a) - rank(b)).map(({ name }) => nodeOf(cluster, name));
+}
+
+/** The replicas in other sites than the leader: first those for which commits wait, then those of the largest site. */
+async function rankRemoteReplicas(context: ResolveContext): Promise<StackNode[]> {
+  const { cluster } = context;
+  const [leader] = await select('leader', context);
+  if (!leader) return [];
+  const [replicas, synchronous] = await Promise.all([
+    withRole(context, REPLICA_ROLES),
+    withRole(context, SYNCHRONOUS_ROLES),
+  ]);
+  const isRemote = (node: StackNode): boolean =>
+    ![undefined, findZone(leader, cluster)].includes(findZone(node, cluster));
+  const count = (node: StackNode, among: readonly StackNode[]): number =>
+    among.filter((other) => findZone(other, cluster) === findZone(node, cluster)).length;
+  return cluster.nodes
+    .filter((node) => replicas.includes(node) && isRemote(node))
+    .toSorted(
+      (a, b) =>
+        count(b, synchronous) - count(a, synchronous) ||
+        count(b, cluster.nodes) - count(a, cluster.nodes) ||
+        Number(synchronous.includes(b)) - Number(synchronous.includes(a)),
+    );
 }
 
 /** The replica furthest behind by Patroni's figures. An unknown lag counts as the largest. */

@@ -43,3 +43,8 @@ export const wholeHost = z
     "With `true`, the fault also hits the other programs on the target's host, such as an etcd member. In " +
       'a test cluster, stack.layout says which programs share a host.',
   );
+
+export const wholeSite = z
+  .boolean()
+  .optional()
+  .describe("With `true`, the fault hits every program in the target's site. stack.layout says which those are.");

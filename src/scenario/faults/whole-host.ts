@@ -1,15 +1,40 @@
 import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import { hostOf } from '../../cluster/components/shared-hosts.js';
+import { NotPossibleError } from '../../core/errors.js';
 import { isSameRef } from '../../infra/remote/remote.js';
 import type { Injection } from './fault.js';
 
 /** The part of a step that says how far it reaches. */
 interface Reach {
   wholeHost?: boolean | undefined;
+  wholeSite?: boolean | undefined;
 }
 
-/** The nodes that a step hits: its targets, and with `wholeHost` the other programs of their hosts after them. */
+/** Whether a step takes away the whole site of its target. */
+export function hitsSite(step: object): boolean {
+  return 'wholeSite' in step && step.wholeSite === true;
+}
+
+/** The site of a twin's node; undefined where the layout gives it none. */
+export function findZone(
+  { name }: Pick<StackNode, 'name'>,
+  { topology }: Pick<Cluster, 'topology'>,
+): string | undefined {
+  return topology.services.find((service) => service.name === name)?.zone;
+}
+
+/**
+ * The nodes that a step hits: its targets, and after them the other programs of their hosts or sites.
+ * @throws NotPossibleError for the site of a node that is in none.
+ */
 export function nodesHit(targets: readonly StackNode[], step: Reach, { topology, nodes }: Cluster): StackNode[] {
+  if (step.wholeSite) {
+    const zones = targets.map((node) => findZone(node, { topology }));
+    const outside = targets[zones.indexOf(undefined)];
+    if (outside)
+      throw new NotPossibleError(`wholeSite needs a test cluster with sites, and ${outside.name} is in none`);
+    return [...new Set([...targets, ...nodes.filter((node) => zones.includes(findZone(node, { topology })))])];
+  }
   if (!step.wholeHost) return [...targets];
   const hosts = targets.flatMap(({ name }) => hostOf(topology.services, name) ?? []);
   const beside = nodes.filter(({ name }) => hosts.some((host) => host === hostOf(topology.services, name)));

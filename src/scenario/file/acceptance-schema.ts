@@ -12,6 +12,7 @@ const NEEDS = [
   'virtual-ip',
   'lag-limit',
   'logical-slot',
+  'sites',
 ] as const;
 
 export type Need = (typeof NEEDS)[number];

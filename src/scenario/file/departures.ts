@@ -6,6 +6,7 @@ import { downtimeMs, findProxyDowntimeMs, sparesPostgres } from '../../cluster/t
 import type { FailureMode } from '../faults/failure-mode.js';
 import { peersOf, traitsOf } from '../faults/registry.js';
 import { findPart } from '../faults/selectors.js';
+import { hitsSite } from '../faults/whole-host.js';
 import type { Departure } from './built-in-schema.js';
 import type { FaultStep, Scenario } from './schema.js';
 import { listFaults, singleSteps } from './steps.js';
@@ -14,7 +15,7 @@ import { listFaults, singleSteps } from './steps.js';
 export interface Case {
   scenario: Scenario;
   faults: FaultStep[];
-  services: readonly Pick<Topology['services'][number], 'name' | 'role' | 'host'>[];
+  services: readonly Pick<Topology['services'][number], 'name' | 'role' | 'host' | 'zone'>[];
   dcs: StackDcs | null;
   /** The settings in force. */
   own: TableSettings;
@@ -28,7 +29,15 @@ export function createCase(given: Omit<Case, 'faults' | 'dcs'>): Case {
 
 /** Returns the ways in which the configuration makes the failure take another course than on our stack. */
 export function listDepartures(found: Case): Departure[] {
-  const finders = [byFailsafeMode, byStartTimeout, byReplication, bySharedHosts, byPatroniRestart, byProxyRestart];
+  const finders = [
+    byFailsafeMode,
+    byStartTimeout,
+    byReplication,
+    bySharedHosts,
+    bySites,
+    byPatroniRestart,
+    byProxyRestart,
+  ];
   return finders.flatMap((find) => find(found));
 }
 
@@ -105,6 +114,13 @@ function bySharedHosts({ scenario, faults, services }: Case): Departure[] {
   const takesProxy = gone.length > 0 && PROXY_NAMES.some((one) => beside.includes(one));
   if (!takesProxy || scenario.expect.writeOutage !== 'none') return [];
   return [{ kind: 'pause', why: "A replica's host takes its proxy with it" }];
+}
+
+/** Another site than the leader's may have the proxy through which the load writes. */
+function bySites({ scenario, faults, services }: Case): Departure[] {
+  const hasProxy = services.some(({ role, zone }) => zone !== undefined && PROXY_NAMES.some((one) => one === role));
+  const takesProxy = hasProxy && faults.some(hitsSite) && scenario.expect.writeOutage === 'none';
+  return takesProxy ? [{ kind: 'pause', why: 'A site takes its proxies with it' }] : [];
 }
 
 /** Whether the only fault kills Patroni, and the user's unit leaves it down. */

@@ -4,7 +4,9 @@ import { POSITIONS } from '../../history/placement.js';
 /** `placement` of a scenario. */
 export const placementSchema = z
   .strictObject({
-    target: z.enum(['leader', 'commit-standby', 'vip-holder']).describe('The node whose host the other keys refer to.'),
+    target: z
+      .enum(['leader', 'commit-standby', 'remote-replica', 'vip-holder'])
+      .describe('The node whose host the other keys refer to.'),
     dcsLeader: z.enum(POSITIONS).optional().describe("Where the DCS's leader is."),
     virtualIp: z.enum(POSITIONS).optional().describe('Where the virtual IP is.'),
   })

@@ -5,6 +5,8 @@ import { membersAt } from '../../cluster/components/sites.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
 import { loadTopology, topologyOf, usesSetting } from '../../cluster/topology/topology.js';
 import { NotPossibleError } from '../../core/errors.js';
+import { listSites, spansSites } from '../../cluster/topology/layout-sites.js';
+import { hitsSite } from '../faults/whole-host.js';
 import { hasService } from '../clients/service/options.js';
 import type { Case } from './departures.js';
 import { DEFAULT_PROFILE, DEFAULT_TOPOLOGY, type Scenario } from './schema.js';
@@ -22,6 +24,7 @@ export async function findMissingPremise(found: Case, builtIn: Scenario): Promis
   const missing = [
     ...(await listMissingPrograms(found, builtIn)),
     ...(await listMissingSettings(found, builtIn)),
+    ...(found.faults.some(hitsSite) && !spansSites(listSites(stack.layout)) ? ['nodes in several sites'] : []),
     ...(builtIn.needsRewindUser && !hasRewindUser(stack) ? ['a separate user for pg_rewind'] : []),
     // Only the settings of the table are read from a running cluster.
     ...(stack.project ? [] : SECTIONS.flatMap((key) => listMissingValues(builtIn.stack[key], stack[key], []))),

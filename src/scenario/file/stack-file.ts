@@ -14,6 +14,8 @@ import type { FurtherSetting } from '../../cluster/components/patroni/further-se
 import { valueAt, withValue } from '../../cluster/components/patroni/node-config.js';
 import { SETTING_NAMES, settingLabel, type SettingOverrides } from '../../cluster/components/settings.js';
 import { chosenSettings, contradictions } from '../../cluster/topology/replication.js';
+import { listKeysAfter } from '../../cluster/components/patroni/new-keys.js';
+import { findPatroniRelease } from '../../core/packages.js';
 import { UsageError } from '../../core/errors.js';
 
 const INVALID = 'STACK_INVALID';
@@ -32,6 +34,19 @@ function applyFurtherSetting(stack: Scenario['stack'], { path, value }: FurtherS
 function dropStandbyNames(stack: Scenario['stack']): Scenario['stack'] {
   const { synchronous_standby_names: names, ...postgresql } = stack.postgresql ?? {};
   return names === undefined ? stack : { ...stack, postgresql };
+}
+
+/** An older Patroni would ignore such a setting, and the run would seem to have tested it. */
+function refuseNewerSettings(stack: Scenario['stack'], settings: readonly FurtherSetting[]): void {
+  if (stack.project || stack.patroniSource !== undefined) return;
+  const release = findPatroniRelease(stack);
+  const config = Object.fromEntries(settings.map(({ path, value }) => [path.join('.'), value]));
+  const [key] = listKeysAfter(release, config, 'dynamic');
+  if (!key) return;
+  throw new UsageError(`--set: expected Patroni ${key.since} or later for ${key.path.join('.')}, got ${release}`, {
+    code: 'SETTINGS_REFUSED',
+    hint: `Add --versions patroni=${key.since}.`,
+  });
 }
 
 /** A scenario that asks nothing of its stack. */
@@ -109,6 +124,7 @@ export async function applySettings(
     applyFurtherSetting,
     settings.synchronousMode ? dropStandbyNames(withTable) : withTable,
   );
+  refuseNewerSettings(stack, furtherSettings);
   const problems = await problemsOnStack({ ...scenario, stack }, NOWHERE, checksVersions);
   if (problems.length === 0) return stack;
   const names = new RegExp(`\\b(?:${SETTING_NAMES.join('|')})\\b`, 'g');

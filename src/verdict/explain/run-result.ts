@@ -24,6 +24,7 @@ import type { Placement } from '../../history/placement.js';
 import type { Acceptance, OpenQuestion } from '../../scenario/file/files-say.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
 import type { OutageSummary } from '../measure/outage/record.js';
+import type { SiteCourse } from './site-course.js';
 import type { NotTested } from './not-tested.js';
 import type { Interval } from '../../core/interval.js';
 import type {
@@ -135,6 +136,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   projectOptions?: string;
   /** Where the DCS's leader and the virtual IP were before the fault, if the scenario has a `placement`. */
   placement?: Placement;
+  /** Absent unless the cluster has sites. */
+  sites?: SiteCourse;
   /** In a user's cluster: which host had each virtual IP when. */
   virtualIps?: { address: string; holders: Holding[] }[];
   /** What was changed or left out of the user's own configuration (`patroni-chaos import`). Absent without one. */

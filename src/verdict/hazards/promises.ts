@@ -1,6 +1,8 @@
 import { acceptsLeaderOnly, passedBy } from '../../cluster/components/haproxy/health-check.js';
+import type { CrossSiteMode } from '../../cluster/components/patroni/dynamic-config.js';
+import type { SitePrograms } from '../../cluster/topology/layout-sites.js';
 import type { MemberTags } from '../../cluster/components/patroni/tags.js';
-import { isSince } from '../../cluster/components/patroni/versions.js';
+import { namesStrictStandbys } from '../../cluster/components/patroni/versions.js';
 import type { ProxyName } from '../../cluster/components/router-models.js';
 import type { DcsInForce } from '../../history/effective-config.js';
 import type { EffectiveConfig } from '../../history/events.js';
@@ -37,6 +39,16 @@ export interface Entrance {
   isBesideNodes?: boolean;
 }
 
+/** The sites of a cluster, and how Patroni uses them. */
+export interface ConfiguredSites {
+  programs: SitePrograms;
+  /** The `site` that each node's Patroni knows. Empty before Patroni 5. */
+  ofPatroni: Readonly<Record<string, string | undefined>>;
+  crossSite: CrossSiteMode;
+  /** synchronous_node_count */
+  standbyCount: number;
+}
+
 /** How a cluster is set up. An optional field is absent where the source cannot tell. */
 export interface Configuration {
   patroni: EffectiveConfig['patroni'];
@@ -61,6 +73,7 @@ export interface Configuration {
   isStandbyCluster?: boolean | undefined;
   /** Only of a twin, which can be given a consumer. */
   consumerSlot?: ConsumerSlot | undefined;
+  sites?: ConfiguredSites | undefined;
   dcsMembers?: number | undefined;
   /** The DCS is the API of Kubernetes. Its one address does not tell how many members it has. */
   isDcsOfPods?: boolean | undefined;
@@ -194,12 +207,9 @@ function successorsOf(leader: ConfiguredNode, { nodes, patroni }: Configuration)
   );
 }
 
-/**
- * With no standby to name, the releases up to 4.1 set synchronous_standby_names to `*`, which a nosync replica
- * matches. Later Patroni sets a name that none has (#3435).
- */
+/** Whether a replica can confirm a commit in strict mode. Before Patroni 5.0, a nosync replica can as a last resort. */
 export function mayConfirm({ nosync, nostream }: MemberTags, leaderVersion: string): boolean {
-  return !nostream && !(nosync && isSince(leaderVersion, '4.2'));
+  return !nostream && !(nosync && namesStrictStandbys(leaderVersion));
 }
 
 /** How many replicas can confirm the commits of the leader that has the fewest. */

@@ -50,6 +50,7 @@ import { explainCause, joinCauses } from '../explain/explain-cause.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
 import { pickWorse } from '../checks/limits/objectives.js';
 import { listOutageSummaries } from '../measure/outage/summaries.js';
+import { traceSites } from '../explain/site-course.js';
 import { listNotTested } from '../explain/not-tested.js';
 import type { Check } from '../checks/result.js';
 import { analyse } from '../checks/analyse.js';
@@ -166,6 +167,10 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
       attempt('virtualIps', () => ({ virtualIps: holdingsOf(facts) }))),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
     ...(scenario.adapted && { adapted: scenario.adapted }),
+    ...attempt('sites', () => {
+      const sites = traceSites(analysis);
+      return sites && { sites };
+    }),
     ...(placed && { placement: placed.placement }),
     ...(compared && { differences: compared.differences }),
     settings: attempt('settings', () => settingsOf(facts.config)) ?? {},

@@ -85,6 +85,8 @@ const memberSchema = z.object({
   // Since 4.1.
   replay_lag: z.number().optional().catch(undefined),
   timeline: z.number().optional().catch(undefined),
+  // Since 5.0.
+  site: z.string().optional().catch(undefined),
   tags: z.record(z.string(), z.unknown()).optional(),
   pending_restart: z.boolean().optional().catch(undefined),
   // Since 3.3, by the name of each parameter.

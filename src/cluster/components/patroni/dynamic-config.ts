@@ -19,6 +19,22 @@ const mode: Rule<boolean | 'quorum'> = {
   unset: false,
 };
 
+/** The values of `synchronous_cross_site` (patroni/utils.py, SyncCrossSiteMode). */
+export const CROSS_SITE_MODES = [
+  'any',
+  'balanced',
+  'local_only',
+  'remote_only',
+  'prefer_local',
+  'prefer_remote',
+] as const;
+export type CrossSiteMode = (typeof CROSS_SITE_MODES)[number];
+
+const crossSite: Rule<CrossSiteMode> = {
+  read: (value) => CROSS_SITE_MODES.find((one) => one === scalarText(value).toLowerCase()),
+  unset: 'any',
+};
+
 const RULES = {
   ttl: time(30),
   loop_wait: time(10),
@@ -33,6 +49,8 @@ const RULES = {
   synchronous_mode: mode,
   synchronous_mode_strict: toggle,
   synchronous_node_count: integer(1),
+  synchronous_cross_site: crossSite,
+  manage_synchronized_standby_slots: toggle,
   failsafe_mode: toggle,
   check_timeline: toggle,
   pause: toggle,
@@ -54,7 +72,7 @@ export interface DynamicConfig extends Scalars, Mapping {
   postgresql: Mapping & Record<(typeof REWIND_SWITCHES)[number] | 'use_slots', boolean>;
 }
 
-/** The names of the numbers and switches at the top of a dynamic configuration. */
+/** The names of the single values at the top of a dynamic configuration. */
 export const SCALAR_NAMES: readonly string[] = Object.keys(RULES);
 
 /** Converts a stored configuration, and adds Patroni's defaults. The times are not adjusted: see `withTimesInForce`. */

@@ -1,4 +1,5 @@
-import { REWIND_SWITCHES, SCALAR_NAMES, readDynamicConfig } from './dynamic-config.js';
+import { oneOf } from '../../../core/nearest.js';
+import { CROSS_SITE_MODES, REWIND_SWITCHES, SCALAR_NAMES, readDynamicConfig } from './dynamic-config.js';
 import { DYNAMIC_NAMES } from './dynamic-settings.js';
 import { valueAt } from './node-config.js';
 import { parseBoolean, parseInteger } from './values.js';
@@ -36,6 +37,8 @@ export function parseFurtherValue(
 ): FurtherSetting['value'] | { expected: string } {
   if (path[1] === 'parameters') return /^-?\d+$/.test(text) ? Number(text) : text;
   if (typeof valueAt(readDynamicConfig({}), path) === 'boolean') return parseBoolean(text) ?? { expected: 'on or off' };
+  if (path[0] === 'synchronous_cross_site')
+    return CROSS_SITE_MODES.find((mode) => mode === text.toLowerCase()) ?? { expected: oneOf(CROSS_SITE_MODES) };
   const isTime = /_(ttl|timeout|backoff)$/.test(path[0] ?? '');
   const number = /^\d+[a-z]*$/.test(text) ? parseInteger(text, isTime ? 's' : undefined) : undefined;
   return number ?? { expected: isTime ? 'whole seconds' : 'a whole number' };

@@ -8,6 +8,8 @@ export interface Ignored {
   text: string;
   /** Patroni drops or lacks a slot; it meets an error in its loop; it does not start. */
   harm?: 'loses-slot' | 'trips' | 'stops' | undefined;
+  /** The first release that reads it, if that is all that it lacks. */
+  since?: string | undefined;
 }
 
 /** Patroni takes the first of these that has any slots. */

@@ -21,7 +21,7 @@ export function usedDcsSection(...configs: readonly (Mapping | undefined)[]): st
 
 /** The variables after `PATRONI_`, in lower case, and the paths that they set (docs/ENVIRONMENT.rst). */
 const VARIABLES: readonly [RegExp, string][] = [
-  [/^(name|namespace|scope)$/, '$1'],
+  [/^(name|namespace|scope|site|thread_(?:pool|stack)_size)$/, '$1'],
   [/^(restapi|ctl)_(username|password)$/, '$1.authentication.$2'],
   [/^(etcd3?)_(username|password)$/, '$1.$2'],
   [
@@ -34,7 +34,7 @@ const VARIABLES: readonly [RegExp, string][] = [
   [/^(restapi|ctl|log|raft|kubernetes)_(\w+)$/, '$1.$2'],
   [/^log(level|format)$/, 'log.$1'],
   [
-    /^(consul|etcd3?|exhibitor|zookeeper)_(hosts?|port|use_(?:proxies|ssl)|protocol|srv(?:_suffix)?|url|proxy|(?:ca)?cert|key(?:_password)?|verify|token|checks|dc|consistency|register_service|service_\w+|set_acls|auth_data)$/,
+    /^(consul|etcd3?|exhibitor|zookeeper)_(hosts?|port|use_(?:proxies|ssl)|protocol|srv(?:_suffix)?|url|proxy|(?:ca)?cert|key(?:_password)?|verify(?:_hostname)?|hostname_checks_common_name|token|checks|dc|consistency|register_service|service_\w+|set_acls|auth_data)$/,
     '$1.$2',
   ],
 ];

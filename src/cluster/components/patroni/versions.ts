@@ -16,11 +16,28 @@ export function pollsShutdown(version: string): boolean {
   return isSince(version, '2.1.2');
 }
 
-/** The first release that reads a dynamic setting (docs/releases.rst). primary_race_backoff is in no release of 4.1. */
-export const SETTINGS_SINCE = { failsafe_mode: '3.0', member_slots_ttl: '4.0', primary_race_backoff: '4.2' } as const;
+/** The first release that reads a dynamic setting (docs/releases.rst). */
+export const SETTINGS_SINCE = {
+  failsafe_mode: '3.0',
+  member_slots_ttl: '4.0',
+  primary_race_backoff: '5.0',
+  synchronous_cross_site: '5.0',
+  manage_synchronized_standby_slots: '5.0',
+} as const;
 
 /** The first release that reads `parameters_primary`, `pg_hba_replica` and their like (#3530). */
-export const BY_ROLE_SINCE = '4.2';
+export const BY_ROLE_SINCE = '5.0';
+
+/** The first release that reads a node's `site`. */
+export const SITES_SINCE = '5.0';
+
+/**
+ * Whether strict mode lets only the standbys that Patroni has named confirm a commit (#3435). Without a standby to
+ * name, earlier releases set synchronous_standby_names to `*`, which any replica matches as soon as it streams.
+ */
+export function namesStrictStandbys(version: string): boolean {
+  return isSince(version, '5.0');
+}
 
 /** For each PostgreSQL, the first Patroni whose release notes name support for it, betas included (docs/releases.rst). */
 const SUPPORTED_SINCE: Readonly<Record<string, string>> = {
@@ -42,7 +59,12 @@ export function describeUnsupportedPair(versions: { patroni: string; postgresql:
 }
 
 /** The newest releases on which scenarios have passed (docs/reference/platforms.md#tested-platforms). */
-const NEWEST_TESTED = { patroni: '4.1.6', postgresql: '18' } as const;
+export const NEWEST_TESTED = { patroni: '5.0.0', postgresql: '18' } as const;
+
+/** Whether our tables have the keys of that release. A later one may read any key. */
+export function isKnownRelease(version: string): boolean {
+  return isSince(NEWEST_TESTED.patroni, version);
+}
 
 /** A sentence if Patroni or PostgreSQL is newer than the tested ones. A branch such as 4.1.x is newer only as a whole. */
 export function describeUntestedVersions(versions: { patroni: string; postgresql: string }): string | undefined {

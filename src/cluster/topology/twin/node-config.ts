@@ -1,4 +1,4 @@
-import { valueAt } from '../../components/patroni/node-config.js';
+import { patched, valueAt } from '../../components/patroni/node-config.js';
 import { sectionOf, type Mapping } from '../../components/patroni/values.js';
 import { MB, parseSize } from '../../../core/size.js';
 import type { StackPlan } from '../add-ons/add-on.js';
@@ -22,10 +22,11 @@ const PASSWORD = 'md5';
 
 /** What a layout changes in a node's patroni.yml. Null removes a key of the template, and undefined leaves it. */
 export function nodeConfigOf(twin: Twin, node: string): Mapping {
-  const { cluster = 1, name, dcs, agentIsServer, watchdog } = twin.layout.nodes[node] ?? {};
+  const { cluster = 1, name, dcs, agentIsServer, watchdog, site, otherKeys = {} } = twin.layout.nodes[node] ?? {};
   const reader = twin.nodes.find((one) => twin.layout.nodes[one]?.postgres?.hbaFrom === 'dynamic');
-  return {
+  const translated = {
     name,
+    site,
     scope: cluster === 1 ? undefined : `${reference(twin.plan.topology.run.scope)}-${cluster}`,
     ...(dcs && dcsSectionOf(twin, node, dcs)),
     ...(agentIsServer && askServerBeside(twin, node)),
@@ -37,6 +38,7 @@ export function nodeConfigOf(twin: Twin, node: string): Mapping {
       safety_margin: watchdog?.safetyMargin,
     },
   };
+  return patched(translated, otherKeys);
 }
 
 /** Whether a server listens on its node's own address. */

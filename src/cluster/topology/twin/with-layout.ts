@@ -5,7 +5,9 @@ import { UsageError } from '../../../core/errors.js';
 import { changeNodes, type NodeChange, type StackPlan } from '../add-ons/add-on.js';
 import type { AddOnValues } from '../add-ons/registry.js';
 import { joined, type ComposeService } from '../compose-services.js';
+import { isProxy } from '../custom-haproxy.js';
 import type { Layout } from '../layout.js';
+import { findSite, listSites } from '../layout-sites.js';
 import { containersOf, hasPoolerBefore } from '../programs/containers.js';
 import { loopbackRules, withEtcd } from '../programs/etcd/with-etcd.js';
 import { ADDRESS_STAND_IN } from '../programs/stand-ins.js';
@@ -69,11 +71,26 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: TwinKeys): St
     topology: { ...plan.topology, services: services.map(withHost), twin: known },
     compose: { ...compose, ...Object.fromEntries(placed) },
   };
-  const running = programs ? withServices(translated, programs, hosts) : translated;
+  const running = withZones(programs ? withServices(translated, programs, hosts) : translated, layout, hosts);
   return isolated(withEtcd(running, twin, programs), (service) => [
     ...(nodes.includes(service) ? harnessRules(twin, service) : []),
     ...loopbackRules(twin, programs, service),
   ]);
+}
+
+/** Gives each service the site of its host. A stack without `programs` has one proxy, on the host proxy1. */
+function withZones(plan: StackPlan, layout: Layout, hosts: TwinHosts): StackPlan {
+  const { services } = plan.topology;
+  const listServices = (program: string): string[] =>
+    program === 'proxy1' && hosts.containers.length === 0
+      ? services.filter(isProxy).map(({ name }) => name)
+      : hosts.beside(program);
+  const sites = new Map([...listSites(layout)].map(([site, programs]) => [site, programs.flatMap(listServices)]));
+  const placed = services.map((service) => {
+    const zone = findSite(sites, service.name);
+    return zone === undefined ? service : { ...service, zone };
+  });
+  return { ...plan, topology: { ...plan.topology, services: placed } };
 }
 
 /** The node that bootstraps each cluster. A race would decide by chance whether a mistake shows at bring-up. */

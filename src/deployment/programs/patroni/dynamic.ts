@@ -16,7 +16,8 @@ import {
   sectionOf,
   type Mapping,
 } from '../../../cluster/components/patroni/values.js';
-import { isSince, SETTINGS_SINCE, withNewNames } from '../../../cluster/components/patroni/versions.js';
+import { isSince, withNewNames } from '../../../cluster/components/patroni/versions.js';
+import { takeOtherKey } from './other-keys.js';
 import type { Twin } from './parameters.js';
 import { MALFORMED, type Reason, type Section } from '../../../cluster/source/section.js';
 import { omit, leaveUntested, OFF, IGNORED } from '../../../cluster/components/patroni/source/reasons.js';
@@ -35,10 +36,7 @@ const LEAST = {
  * The twin's dynamic configuration, without `postgresql`. Every setting that a profile or the stack's template has is
  * written out, so that Patroni's default holds where the user's is unset.
  */
-export function takeDynamic(
-  section: Section,
-  twin: Pick<Twin, 'patroni' | 'running' | 'nodeOf'>,
-): Record<string, unknown> {
+export function takeDynamic(section: Section, twin: Omit<Twin, 'isSynchronous'>): Record<string, unknown> {
   const config = readDynamicConfig(section.values);
   const unreadable = new Set(misreadValues(section.values).map(({ path }) => path.join('.')));
   const taken = Object.fromEntries([...DYNAMIC_NAMES, 'check_timeline'].map((name) => [name, config[name]]));
@@ -50,8 +48,11 @@ export function takeDynamic(
     else if (key === 'ignore_slots' && Array.isArray(section.values[key]) && !trips(section.values[key]))
       taken[key] = section.take(key);
     else if (key === 'pause') section.take(key);
-    else if (!SCALAR_NAMES.includes(name)) section.note(key, reasonAgainst(key, config, section.values));
-    else {
+    else if (!SCALAR_NAMES.includes(name)) {
+      const reason = reasonAgainst(key, config, section.values);
+      if (reason) section.note(key, reason);
+      else Object.assign(taken, takeOtherKey(section, key, twin, explainFamiliar(key, section.values)));
+    } else {
       section.take(key);
       taken[name] = config[name];
       if (unreadable.has(name))
@@ -60,9 +61,6 @@ export function takeDynamic(
         });
     }
   }
-  const mayBackOff = !twin.running || isSince(twin.running, SETTINGS_SINCE.primary_race_backoff);
-  if (config.primary_race_backoff > 0 && mayBackOff)
-    section.noteValue('primary_race_backoff', `kept, but the twin's Patroni ${twin.patroni} may not know it`, CHANGED);
   return { ...taken, ...takeTimes(section, config, twin.patroni), ...adjustments(section, config, twin.patroni) };
 }
 
@@ -70,13 +68,16 @@ function trips(matchers: unknown): boolean {
   return inIgnoreSlots(matchers).some(({ harm }) => harm === 'trips');
 }
 
-function reasonAgainst(key: string, config: DynamicConfig, written: Mapping): Reason {
+function reasonAgainst(key: string, config: DynamicConfig, written: Mapping): Reason | undefined {
   if (key === 'ignore_slots') return trips(written[key]) ? MALFORMED : OFF;
   if (key === 'standby_cluster')
     return config.standby_cluster
       ? leaveUntested('cluster', 'the twin is a primary cluster; topology: standby-cluster adds a site that follows it')
       : OFF;
-  if (config[key] === null || SLOT_KEYS.includes(key)) return OFF;
+  return config[key] === null || SLOT_KEYS.includes(key) ? OFF : undefined;
+}
+
+function explainFamiliar(key: string, written: Mapping): Reason {
   return misplacedInDynamic(written).some(({ path }) => path[0] === key)
     ? IGNORED
     : omit('equivalent', 'Patroni has no such setting');

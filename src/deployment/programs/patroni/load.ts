@@ -20,7 +20,9 @@ import { TLS_PARTS, type TlsPart } from '../../../cluster/components/tls.js';
 import type { Topology } from '../../../cluster/components/topology-schema.js';
 import type { RunningCluster } from '../../../cluster/components/patroni/discover.js';
 import { bootstrapConfig, patched, memberName } from '../../../cluster/components/patroni/node-config.js';
+import { listSecrets } from '../../../cluster/components/patroni/secret-settings.js';
 import { BY_ROLE_SINCE, isSince } from '../../../cluster/components/patroni/versions.js';
+import { findNeededRelease } from './releases.js';
 import { findBinDirVersion } from './bin-dir.js';
 import { type TwinDcs, takeDcs } from './dcs.js';
 import { type PatroniFiles, parsePatroniFiles, refuseStrangers } from './file.js';
@@ -54,6 +56,8 @@ export interface PatroniDeployment {
   portable: TwinPart;
   /** Set where no source tells the number of nodes. */
   assumedCount?: Assumption | undefined;
+  /** The release of Patroni that the user's cluster, their answers or an option names. */
+  namedRelease?: string | undefined;
   /** As in `Findings`. */
   unknownSettings?: ReadonlySet<string>;
   /** Each node's bootstrap.dcs, unless a source has the dynamic configuration in force. */
@@ -123,6 +127,17 @@ export async function placeNodes({
     ? applyBinDirVersion(nearest, inBinDir, source.substitutes?.postgresql)
     : nearest;
   findings.changes.push(...other);
+  const isOpen = (releases.patroni ?? source.chosen?.patroni ?? source.substitutes?.patroni) === undefined;
+  const needed = isOpen ? findNeededRelease(packages, nodes, dynamic) : undefined;
+  if (needed)
+    findings.assume(
+      "Patroni's version",
+      `${needed.release}, since ${needed.key.path.join('.')} needs ${needed.key.since}`,
+      {
+        kind: 'premise',
+        option: '--running patroni=VERSION',
+      },
+    );
   return {
     members,
     network,
@@ -130,7 +145,7 @@ export async function placeNodes({
     onHosts,
     dcs,
     topology,
-    packages,
+    packages: needed ? { ...packages, versions: { ...packages.versions, patroni: needed.release } } : packages,
     releases,
   };
 }
@@ -150,12 +165,16 @@ async function readOtherFiles(
 }
 
 /** A node without a file has the parameters that all given files share. */
-function listInstances({ machines }: Network, portable: TwinPart, dynamic: Section): Instance<NodeSettings>[] {
+function listInstances(
+  { machines }: Network,
+  portable: TwinPart,
+  layers: { dynamic: Section; readsRoles: boolean },
+): Instance<NodeSettings>[] {
   return machines.map(({ node, file, launch, customConf }) => ({
     host: { value: node, origin: { kind: file ? 'stated' : 'default' } },
     launch: launch ?? machines.find((one) => one.launch)?.launch ?? NO_LAUNCH,
     isCopy: !file,
-    config: mergeSettings(portable, node, { customConf, dynamic, file }),
+    config: mergeSettings(portable, node, { ...layers, customConf, file }),
   }));
 }
 
@@ -170,15 +189,22 @@ export function resolvePatroni(
   const names = [...nodes.map(({ values }) => values), ...(cluster?.members ?? [])].flatMap(
     (one) => memberName(one) ?? [],
   );
+  const { chosen = {} } = source;
+  const [patroni, written] = [findPatroniRelease(packages), releases.postgresql ?? findBinDirVersion(nodes)?.major];
+  const major = written === undefined ? undefined : Number.parseInt(written, 10);
   const twin = {
-    postgresql: findPostgresqlMajor(packages),
-    patroni: findPatroniRelease(packages),
-    running: releases.patroni,
-    readsRoles: isSince(releases.patroni ?? '0', BY_ROLE_SINCE),
+    patroni,
+    release: { runs: chosen.patroni ?? patroni, running: releases.patroni, named: releases.patroni ?? chosen.patroni },
+    major: {
+      runs: chosen.postgresql ?? findPostgresqlMajor(packages),
+      running: major,
+      named: major ?? chosen.postgresql,
+    },
+    secrets: nodes.flatMap(({ values }) => listSecrets(values)),
     nodeOf: nodeFinder(members, names),
     askedLabels: findAskedLabels(source),
   };
-  const { maxRate, dynamic, ...taken } = takeSettings(
+  const { maxRate, dynamic, otherKeys, ...taken } = takeSettings(
     {
       files,
       devices: new Map(machines.map((one) => [one.file, findDevice(one)])),
@@ -202,7 +228,15 @@ export function resolvePatroni(
   };
   const tls = takeTls(tlsSources, findings);
   const { layout } = takeLayout(
-    { network, nodeCount: servers.nodeCount, dynamic, etcd, wal: source.hosts?.wal },
+    {
+      network,
+      nodeCount: servers.nodeCount,
+      dynamic,
+      etcd,
+      wal: source.hosts?.wal,
+      otherKeys,
+      members: cluster?.members,
+    },
     findings,
   );
   findings.refuseProblems();
@@ -227,10 +261,12 @@ export function resolvePatroni(
     ...tls,
     layout,
   };
+  const layers = { dynamic, readsRoles: isSince(releases.patroni ?? twin.release.runs, BY_ROLE_SINCE) };
   return {
-    instances: listInstances(network, portable, dynamic),
-    shared: mergeSettings(portable, '', { dynamic }),
+    instances: listInstances(network, portable, layers),
+    shared: mergeSettings(portable, '', layers),
     assumedCount,
+    namedRelease: twin.release.named,
     unknownSettings: findings.unknownSettings,
     bootstrapConfigs:
       (cluster ?? shown) ? undefined : nodes.map(({ values }) => bootstrapConfig(values)).filter(isTruthy),

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { distance } from 'fastest-levenshtein';
 import { didYouMean } from '../../../core/nearest.js';
 import { readDynamicConfig, SCALAR_NAMES } from '../../../cluster/components/patroni/dynamic-config.js';
-import { below, SLOT_KEYS, type Ignored } from '../../../cluster/components/patroni/ignored.js';
-import { listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { below, ignored, SLOT_KEYS, type Ignored } from '../../../cluster/components/patroni/ignored.js';
+import { DCS_SECTIONS, listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { parameterNames } from '../../../cluster/components/patroni/parameter-names.js';
 import {
   acceptedParameters,
@@ -18,7 +18,8 @@ import {
   sectionOf,
   type Mapping,
 } from '../../../cluster/components/patroni/values.js';
-import { BY_ROLE_SINCE, isSince, SETTINGS_SINCE, withNewNames } from '../../../cluster/components/patroni/versions.js';
+import { BY_ROLE, listKeysAfter } from '../../../cluster/components/patroni/new-keys.js';
+import { isKnownRelease, withNewNames } from '../../../cluster/components/patroni/versions.js';
 
 /** Keys where Patroni does not look. Source: config.py, _build_effective_configuration and _safe_copy_dynamic_configuration. */
 
@@ -30,7 +31,7 @@ const AT_TOP = `${ONLY_DYNAMIC}, at its top, beside ttl`;
 const DYNAMIC_SECTIONS = [...SLOT_KEYS, 'ignore_slots', 'standby_cluster'];
 /** The keys of `postgresql` that both a file and the DCS may have, and that mean nothing elsewhere. */
 const SHARED_KEYS =
-  `parameters pg_hba pg_ident recovery_conf callbacks create_replica_methods use_pg_rewind use_slots pre_promote
+  `parameters pg_hba pg_ident pg_hosts recovery_conf callbacks create_replica_methods use_pg_rewind use_slots pre_promote
   before_stop pg_ctl_timeout remove_data_directory_on_rewind_failure remove_data_directory_on_diverged_timelines`.split(
     /\s+/,
   );
@@ -42,37 +43,62 @@ const POSTGRESQL_KEYS = [
     pg_rewind replication superuser use_unix_socket use_unix_socket_repl`.split(/\s+/),
 ];
 const FILE_SECTIONS = ['bootstrap', 'name', 'namespace', 'postgresql', 'restapi', 'tags', 'watchdog'];
+const WATCHDOG_KEYS = ['mode', 'device', 'driver', 'safety_margin'];
 const REST_KEYS =
   `listen connect_address auth authentication certfile keyfile keyfile_password cafile ciphers verify_client
   allowlist allowlist_include_members`.split(/\s+/);
 /** Headings of a node's file, which get pasted into `edit-config` with their settings. */
 const PASTED = [['dcs'], ['bootstrap', 'dcs']];
 const OF_SLOTS = /^((ignore|permanent)\w*[-_])?slots?$/;
-const BY_ROLE = /^(parameters|pg_hba|pg_ident)_(primary|replica|standby_leader)$/;
 const SET_BY_PATRONI = ['cluster_name', 'port', 'listen_addresses', 'hot_standby'];
 const PARAMETER_NAMES = new Set(parameterNames().filter((name) => !SET_BY_PATRONI.includes(name)));
 
-/** What a node's file has in the wrong place, beside `bootstrap.dcs`. */
-export function misplacedInFile(file: Mapping, dynamic: Mapping): Ignored[] {
+/** The keys that Patroni reads somewhere, as far as our tables know. */
+const KNOWN_NAMES = [
+  ...SCALAR_NAMES,
+  ...DYNAMIC_SECTIONS,
+  ...POSTGRESQL_KEYS,
+  ...FILE_SECTIONS,
+  ...REST_KEYS,
+  ...WATCHDOG_KEYS,
+  ...TAG_NAMES,
+  ...DCS_SECTIONS,
+  ...'citus ctl dcs initdb log method post_bootstrap post_init site users'.split(' '),
+];
+
+/** Whether a key is one that Patroni or PostgreSQL reads somewhere, or a slip of one. Any other may be a new one. */
+export function isFamiliarKey(key: string): boolean {
+  const name = newNameOf(key.split('.').at(-1) ?? '').toLowerCase();
+  if (BY_ROLE.test(name) || RECOVERY_PARAMETER.test(name) || parameterNames().includes(name)) return true;
+  return KNOWN_NAMES.some((known) => distance(known, name.replaceAll('-', '_')) <= Math.min(2, name.length / 3));
+}
+
+/** Whether we may say that a key is no setting. `release` is the one that the user has named. */
+function mayCallUnknown(key: string, release: string | undefined): boolean {
+  return release === undefined ? isFamiliarKey(key) : isKnownRelease(release);
+}
+
+/** What a node's file has in the wrong place, beside `bootstrap.dcs`. `release` is the one that the user has named. */
+export function misplacedInFile(file: Mapping, dynamic: Mapping, release?: string): Ignored[] {
   const slots = readDynamicConfig(dynamic).postgresql.use_slots;
   return [
-    ...misplaced(file, [[], ['bootstrap'], ['dcs'], ['postgresql'], PARAMETERS], 'local', dynamic),
+    ...misplaced(file, [[], ['bootstrap'], ['dcs'], ['postgresql'], PARAMETERS], { level: 'local', release }, dynamic),
     ...refusedParameters(file, 'local', dynamic),
     ...below(file, ['postgresql'], (key, value) => key === 'use_slots' && !isSame(value, slots) && ONLY_DYNAMIC),
     ...below(file, ['bootstrap'], (key) => key === 'postgresql' && 'takes effect only below bootstrap.dcs'),
-    ...typos(file, [], FILE_SECTIONS),
-    ...typos(file, ['restapi'], REST_KEYS),
-    ...typos(file, ['watchdog'], ['mode', 'device', 'driver', 'safety_margin']),
+    ...typos(file, [], [...FILE_SECTIONS, 'site'], release),
+    ...typos(file, ['restapi'], REST_KEYS, release),
+    ...typos(file, ['watchdog'], WATCHDOG_KEYS, release),
   ];
 }
 
-export function misplacedInDynamic(dynamic: Mapping): Ignored[] {
+export function misplacedInDynamic(dynamic: Mapping, release?: string): Ignored[] {
   const config = readDynamicConfig(dynamic);
   const isStrictAlone = config.synchronous_mode_strict && !config.synchronous_mode && !config.standby_cluster;
   return [
-    ...misplaced(dynamic, [[], ['postgresql'], PARAMETERS, ...PASTED], 'dynamic', dynamic),
+    ...misplaced(dynamic, [[], ['postgresql'], PARAMETERS, ...PASTED], { level: 'dynamic', release }, dynamic),
     ...PASTED.flatMap((path) => below(dynamic, path, (key) => key === 'postgresql' && AT_TOP)),
-    ...findBuriedSettings(dynamic),
+    ...(release === undefined || isKnownRelease(release) ? findBuriedSettings(dynamic) : []),
     ...refusedParameters(dynamic, 'dynamic', dynamic),
     ...below(dynamic, ['postgresql'], (key) => LOCAL_KEYS.includes(key) && "takes effect only in a node's own file"),
     ...below(dynamic, [], (key, value) => {
@@ -107,24 +133,20 @@ function findBuriedSettings(dynamic: Mapping): Ignored[] {
   );
 }
 
-/** The dynamic settings that are switched on, and that only a later Patroni reads. */
-export function unknownTo(version: string, dynamic: Mapping): Ignored[] {
-  const config = readDynamicConfig(dynamic);
-  return below(dynamic, [], (key) => {
-    const since = Object.entries(SETTINGS_SINCE).find(([name]) => name === key)?.[1];
-    const isUnknown = since !== undefined && !isSince(version, since) && isTruthy(config[key]);
-    return isUnknown && `needs Patroni ${since}, and ${version} does not read it`;
-  });
+/** The settings of a node's file or of the dynamic configuration that only a later Patroni reads. */
+export function unknownTo(version: string, config: Mapping, level: Level): Ignored[] {
+  return listKeysAfter(version, config, level).map(({ path, since }) => ({
+    ...ignored(path, `needs Patroni ${since}, and ${version} does not read it`),
+    since,
+  }));
 }
 
-/** The settings by role, in a node's file or the dynamic configuration, if only a later Patroni reads them. */
-export function byRoleUnknownTo(version: string, config: Mapping): Ignored[] {
-  if (isSince(version, BY_ROLE_SINCE)) return [];
-  const why = `needs Patroni ${BY_ROLE_SINCE}, and ${version} does not read it`;
-  return below(config, ['postgresql'], (key, value) => BY_ROLE.test(key) && isTruthy(value) && why);
-}
-
-function misplaced(config: Mapping, paths: string[][], level: Level, dynamic: Mapping): Ignored[] {
+function misplaced(
+  config: Mapping,
+  paths: string[][],
+  { level, release }: { level: Level; release: string | undefined },
+  dynamic: Mapping,
+): Ignored[] {
   const inForce = readDynamicConfig(dynamic);
   return paths
     .flatMap((path) =>
@@ -133,7 +155,7 @@ function misplaced(config: Mapping, paths: string[][], level: Level, dynamic: Ma
         return (
           elsewhere(key, value, place, inForce) ||
           describeDottedKey(key, value, place, inForce) ||
-          misspelled(key, value, place, config)
+          ((path === PARAMETERS || mayCallUnknown(key, release)) && misspelled(key, value, place, config))
         );
       }),
     )
@@ -153,6 +175,7 @@ function elsewhere(key: string, value: unknown, { at, level }: Place, inForce: M
   if (DYNAMIC_SECTIONS.includes(key))
     return !isTopOf('dynamic') && isTruthy(value) && !isDeepStrictEqual(value, inForce[key]) && AT_TOP;
   if (TAG_NAMES.includes(key)) return isTruthy(value) && "takes effect only below tags, in a node's file";
+  if (key === 'site') return !isTopOf('local') && isTruthy(value) && "takes effect only at the top of a node's file";
   if (key === 'tags' || key === 'watchdog')
     return (
       !isTopOf('local') &&
@@ -194,6 +217,11 @@ function misspelled(key: string, value: unknown, { at, level }: Place, config: M
   return (guess !== '' || isUnknown) && `is not a setting${guess}`;
 }
 
+/** Whether a name in lower case is a slip of one of PostgreSQL's parameters. */
+export function isMisspelledParameter(name: string): boolean {
+  return misspelledParameter(name) !== false;
+}
+
 /** Forks and later releases have parameters of their own, so only a slip of two letters counts. */
 function misspelledParameter(name: string): string | false {
   if (PARAMETER_NAMES.has(name) || RECOVERY_PARAMETER.test(name) || name.includes('.')) return false;
@@ -204,10 +232,10 @@ function misspelledParameter(name: string): string | false {
 }
 
 /** Keys that resemble one that the section lacks. Any other may be a label, or hold a YAML anchor. */
-function typos(config: Mapping, path: string[], known: readonly string[]): Ignored[] {
+function typos(config: Mapping, path: string[], known: readonly string[], release: string | undefined): Ignored[] {
   const lacking = known.filter((key) => !(key in sectionOf(valueAt(config, path))));
   return below(config, path, (key) => {
-    const guess = known.includes(key) ? '' : didYouMean(key, lacking);
+    const guess = known.includes(key) || !mayCallUnknown(key, release) ? '' : didYouMean(key, lacking);
     return guess !== '' && `is not a setting${guess}`;
   });
 }

@@ -3,6 +3,10 @@ import { acceptedParameters, RECOVERY_PARAMETER, type Level } from '../../../clu
 import { parseBoolean, scalarText } from '../../../cluster/components/patroni/values.js';
 import type { PassThroughSettings } from '../../../cluster/components/settings.js';
 import type { Reason, Section } from '../../../cluster/source/section.js';
+import { NEWEST_TESTED } from '../../../cluster/components/patroni/versions.js';
+import { isMisspelledParameter } from './misplaced-settings.js';
+import { isPortable } from './other-keys.js';
+import type { Releases } from './releases.js';
 import { BY_PGBACKREST, type ImportedArchive } from './archive.js';
 import {
   omit,
@@ -17,12 +21,13 @@ type Parameters = PassThroughSettings['postgresql'];
 
 /** What decides whether the twin can take a setting. */
 export interface Twin {
-  postgresql: number;
+  /** The Patroni whose reading of the settings the twin gets. An option may then choose another. */
   patroni: string;
-  /** The release of the user's Patroni, where it is known. */
-  running?: string | undefined;
-  /** The user's Patroni reads `parameters_primary`, which the twin's does not. */
-  readsRoles?: boolean;
+  release: Releases<string>;
+  /** The major versions of PostgreSQL. */
+  major: Releases<number>;
+  /** The user's passwords, which a YAML anchor can repeat under any key. */
+  secrets?: readonly string[];
   isSynchronous: boolean;
   /** Patroni may copy a node anew by itself after a failover. */
   copiesAnew?: boolean;
@@ -39,7 +44,7 @@ const SEGMENT_MB = 16;
 /** The parameters of a section `parameters` that the twin runs with: all, unless there is a reason against one. */
 export function takeParameters(section: Section, level: Level, twin: Twin): Parameters {
   const accepted = acceptedParameters(section.values, level);
-  const known = new Set([...parameterNames(twin.postgresql), 'wal_keep_segments']);
+  const known = new Set([...parameterNames(twin.major.runs), 'wal_keep_segments']);
   const taken: Parameters = {};
   for (const key of section.keys.filter((one) => section.values[one] !== null)) {
     const name = key.toLowerCase();
@@ -50,11 +55,7 @@ export function takeParameters(section: Section, level: Level, twin: Twin): Para
       if (name !== 'archive_mode') section.note(key, BY_PGBACKREST);
       else if (/^always$/i.test(scalarText(section.take(key)))) taken[name] = 'always';
     } else if (against) section.note(key, isOff(name, value) ? OFF : against);
-    else if (!known.has(name))
-      section.note(key, {
-        ...omit('equivalent', `PostgreSQL ${twin.postgresql} has no such parameter`),
-        routine: false,
-      });
+    else if (!known.has(name)) Object.assign(taken, takeOtherParameter(section, key, twin));
     else if (value === undefined && level === 'local')
       section.noteValue(key, 'left out: Patroni takes it only from the dynamic configuration', { kind: 'ignored' });
     else if (!section.require(key)) continue;
@@ -70,6 +71,33 @@ export function takeParameters(section: Section, level: Level, twin: Twin): Para
     }
   }
   return taken;
+}
+
+/**
+ * Takes a parameter that our table lacks for the twin's PostgreSQL. Patroni asks the real one for its parameters, and
+ * drops any other with a warning (postgresql/validator.py).
+ */
+function takeOtherParameter(section: Section, key: string, twin: Twin): Parameters {
+  const [name, value] = [key.toLowerCase(), section.values[key]];
+  const { runs, running, named } = twin.major;
+  const newest = Number(NEWEST_TESTED.postgresql);
+  const isListed = parameterNames().includes(name);
+  const isKept = (!isListed || runs > newest) && scalarText(value) !== '' && isPortable(name, value, twin);
+  const mayHaveIt = (major: number): boolean =>
+    isListed ? parameterNames(Math.min(major, newest)).includes(name) : major > newest;
+  const lacks = `${isKept ? 'kept, but' : 'left out:'} PostgreSQL ${runs} has no such parameter`;
+  if (runs > newest && !isListed) {
+    if (!isKept) section.note(key, leaveUntested('cluster', 'it may be an address, a path, a secret or a command'));
+  } else if (running !== undefined && running > runs && mayHaveIt(running))
+    section.note(key, { why: `${lacks}, and your PostgreSQL ${running} may`, kind: 'changed' });
+  else if (named === undefined && (isListed ? mayHaveIt(newest) : !isMisspelledParameter(name)))
+    section.note(key, {
+      why: `assumed: your PostgreSQL does not have it, like the twin's ${runs}`,
+      kind: 'assumed',
+      option: '--running postgresql=VERSION',
+    });
+  else section.note(key, { why: lacks, kind: 'equivalent', routine: false });
+  return isKept ? (translate(name, section.take(key), twin).parameters ?? {}) : {};
 }
 
 function isOff(name: string, value: unknown): boolean {

@@ -9,6 +9,9 @@ import {
   sectionOf,
 } from '../../../cluster/components/patroni/values.js';
 import type { LocalSection } from '../../../cluster/components/settings.js';
+import { BY_ROLE } from '../../../cluster/components/patroni/new-keys.js';
+import { BY_ROLE_SINCE, isSince } from '../../../cluster/components/patroni/versions.js';
+import { takeOtherKey } from './other-keys.js';
 import { takeParameters, type Twin } from './parameters.js';
 import type { Reason, Section } from '../../../cluster/source/section.js';
 import { BY_PGBACKREST, doesSomething } from './archive.js';
@@ -23,8 +26,6 @@ import {
   explainKey,
 } from '../../../cluster/components/patroni/source/reasons.js';
 
-const OF_PRIMARY = 'parameters_primary';
-
 /** What the twin takes from a section `postgresql:`, but for `use_slots` and `basebackup`. */
 export function takePostgresql(section: Section, level: Level, twin: Twin): LocalSection {
   const taken: LocalSection = {};
@@ -33,16 +34,21 @@ export function takePostgresql(section: Section, level: Level, twin: Twin): Loca
   );
   if (recovery.length > 0) taken.recovery_conf = takeRecovery(section.section('parameters'), twin, recovery);
   for (const key of section.keys) {
-    if (key === OF_PRIMARY && twin.readsRoles) continue;
     if (key === 'basebackup' || key === 'custom_conf' || (key === 'use_slots' && level === 'dynamic')) continue;
     if (key === 'parameters') taken.parameters = takeParameters(section.section(key), level, twin);
+    else if (BY_ROLE.test(key) && key.startsWith('parameters'))
+      taken[key] = takeParameters(section.section(key), 'local', twin);
     else if (key === 'recovery_conf' && recovery.length > 0)
       section.note(key, omit('ignored', 'Patroni replaces it by the recovery parameters below parameters:'));
     else if (key === 'recovery_conf') taken.recovery_conf = takeRecovery(section.section(key), twin);
     else if (key === 'pg_ctl_timeout') taken[key] = parseInteger(section.take(key)) ?? 60;
     else if (REWIND_SWITCHES.some((name) => name === key)) taken[key] = takeSwitch(section, key);
     else if (key === 'callbacks') noteCallbacks(section);
-    else section.note(key, explainOmission(key, section.values[key], twin));
+    else {
+      const reason = explainOmission(key, section.values[key], twin);
+      if (reason) section.note(key, reason);
+      else Object.assign(taken, takeOtherKey(section, key, twin));
+    }
   }
   const rewinds = level === 'local' ? legacyRewind(section.values) : undefined;
   if (rewinds === undefined) return taken;
@@ -51,20 +57,6 @@ export function takePostgresql(section: Section, level: Level, twin: Twin): Loca
     kind: 'ignored',
   });
   return { ...taken, use_pg_rewind: rewinds };
-}
-
-/**
- * The parameters that a node has only while it leads, which the twin's node has in every role. The last of `sections`
- * with that key replaces the others (Patroni's config.py, build_effective_postgresql_configuration).
- */
-export function takeOfPrimary(sections: readonly Section[], twin: Twin): LocalSection['parameters'] {
-  const section = twin.readsRoles ? sections.findLast(({ values }) => OF_PRIMARY in values) : undefined;
-  section?.note(OF_PRIMARY, {
-    why: "changed: the twin's Patroni has no settings by role, so replicas have them too",
-    kind: 'changed',
-    affects: 'rejoin',
-  });
-  return section && takeParameters(section.section(OF_PRIMARY), 'local', twin);
 }
 
 /** A switch that Patroni does not parse. */
@@ -88,10 +80,10 @@ function noteCallbacks(postgresql: Section): void {
 
 const NO_NEW_COPY = omit('unused', 'it makes a new replica, and no failover does that with these settings');
 
-function explainOmission(key: string, value: unknown, { archive, copiesAnew, readsRoles }: Twin): Reason {
+function explainOmission(key: string, value: unknown, { archive, copiesAnew, release }: Twin): Reason | undefined {
   if (value === '' || (typeof value === 'object' && !isTruthy(value))) return OFF;
-  if (readsRoles && /^(parameters|pg_hba|pg_ident)_(primary|replica|standby_leader)$/.test(key))
-    return { ...NO_SETTING, affects: 'cluster' };
+  if (BY_ROLE.test(key))
+    return isSince(release.running ?? release.runs, BY_ROLE_SINCE) ? { ...NO_SETTING, affects: 'cluster' } : IGNORED;
   if ('command' in sectionOf(value)) return omit('equivalent', 'it takes effect only through create_replica_methods');
   if (!key.startsWith('create_replica_method')) return explainKey(`postgresql.${key}`);
   // Patroni goes on to the next method when one fails.

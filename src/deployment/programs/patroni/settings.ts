@@ -1,32 +1,22 @@
 import { isDeepStrictEqual } from 'node:util';
 import { readDynamicConfig } from '../../../cluster/components/patroni/dynamic-config.js';
-import {
-  bootstrapConfig,
-  DCS_SECTIONS,
-  patched,
-  valueAt,
-  withValue,
-} from '../../../cluster/components/patroni/node-config.js';
+import { bootstrapConfig, patched, valueAt, withValue } from '../../../cluster/components/patroni/node-config.js';
 import { acceptedParameters, DEFAULT_PARAMETERS } from '../../../cluster/components/patroni/parameters.js';
 import { isTruthy, parseBoolean, sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
 import type { LocalSection, PassThroughSettings } from '../../../cluster/components/settings.js';
 import { applyConfigEdits, type ConfigEdit } from './config-edits.js';
 import { takeDynamic } from './dynamic.js';
 import { admitsSame } from './layout/same-hba.js';
+import { takeOtherKeys } from './other-keys.js';
+import { noteUnreadKeys } from './releases.js';
 import { takeParameters, type Twin } from './parameters.js';
-import { takeMaxRate, takeOfPrimary, takePostgresql } from './postgresql.js';
+import { takeMaxRate, takePostgresql } from './postgresql.js';
 import { takeTags } from './tags.js';
 import { Section, type Findings, type Reason } from '../../../cluster/source/section.js';
 import { findArchive, type ImportedArchive } from './archive.js';
 import type { WatchdogDevice } from '../../../cluster/topology/layout.js';
 import { takeWatchdog, type ImportedWatchdog } from './watchdog.js';
-import {
-  leaveUntested,
-  omit,
-  OWN,
-  explainKey,
-  explainParameter,
-} from '../../../cluster/components/patroni/source/reasons.js';
+import { leaveUntested, omit, explainParameter } from '../../../cluster/components/patroni/source/reasons.js';
 
 /** All that the sources say about Patroni. Maps are by the name of the twin's node. */
 interface PatroniSources {
@@ -50,6 +40,8 @@ export function takeSettings(
 ): Required<PassThroughSettings> & {
   dynamic: Section;
   maxRate: string;
+  /** By node: what the layout passes on as it is. */
+  otherKeys: Record<string, Mapping>;
   archive?: ImportedArchive;
   watchdog?: ImportedWatchdog;
 } {
@@ -84,15 +76,16 @@ export function takeSettings(
   const { parameters, ...switches } = takePostgresql(section, 'dynamic', twin);
   const own = mapValues(files, (file): LocalSection => {
     const taken = takePostgresql(file.section('postgresql'), 'local', twin);
-    const ofPrimary = takeOfPrimary([section, file.section('postgresql')], twin);
     const base = readBase(file);
     return {
       ...taken,
-      parameters: { ...(base && takeParameters(base, 'local', twin)), ...taken.parameters, ...ofPrimary },
+      parameters: { ...(base && takeParameters(base, 'local', twin)), ...taken.parameters },
     };
   });
   const shared = splitShared(own, isTruthy(switches.recovery_conf));
-  for (const file of files.values()) noteOtherKeys(file);
+  const otherKeys = mapValues(files, (file) => takeOtherKeys(file, twin));
+  noteUnreadKeys(dynamic, 'dynamic', twin.release);
+  for (const file of files.values()) noteUnreadKeys(file, 'local', twin.release);
   for (const file of files.size > 0 ? files.values() : [dynamic]) {
     const owner = [file.section('postgresql'), section].find(({ values }) => values['custom_conf']);
     if (!bases?.get(file))
@@ -104,7 +97,6 @@ export function takeSettings(
   const postgresql: PassThroughSettings['postgresql'] = {
     max_connections: Number(DEFAULT_PARAMETERS['max_connections']),
     ...parameters,
-    ...(files.size === 0 && takeOfPrimary([section], twin)),
     ...shared.parameters,
   };
   if (
@@ -125,6 +117,7 @@ export function takeSettings(
     ...(watchdog && { watchdog }),
     ...(archive && { archive }),
     dynamic,
+    otherKeys,
     maxRate: takeMaxRate(sections, twin),
   };
 }
@@ -189,22 +182,9 @@ function splitShared(own: Record<string, LocalSection>, hasDynamicDelay: boolean
   return { parameters, switches, local };
 }
 
-function noteOtherKeys(file: Section): void {
-  const read = ['bootstrap', 'postgresql', 'tags', 'watchdog', ...DCS_SECTIONS];
-  for (const key of file.keys.filter((one) => !read.includes(one))) file.note(key, explainKey(key));
-  // The group decides whether Patroni takes the section, and with it quorum mode.
-  file.section('citus').require('group');
-  const bootstrap = file.section('bootstrap');
-  for (const key of bootstrap.keys.filter((one) => one !== 'dcs'))
-    bootstrap.note(
-      key,
-      valueAt(bootstrap.values, [key, 'command']) === undefined ? explainKey(`bootstrap.${key}`) : OWN,
-    );
-}
-
 function common<T>([first = {}, ...others]: readonly Record<string, T>[]): Record<string, T> {
   return Object.fromEntries(
-    Object.entries(first).filter(([key, value]) => others.every((other) => other[key] === value)),
+    Object.entries(first).filter(([key, value]) => others.every((other) => isDeepStrictEqual(other[key], value))),
   );
 }
 

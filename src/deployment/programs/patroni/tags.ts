@@ -1,6 +1,7 @@
-import { readTags, TAG_SINCE, tagMeant, UNPARSED_TAGS } from '../../../cluster/components/patroni/tags.js';
+import { readTags, tagMeant, UNPARSED_TAGS } from '../../../cluster/components/patroni/tags.js';
 import { parseInteger, scalarText } from '../../../cluster/components/patroni/values.js';
-import { isSince } from '../../../cluster/components/patroni/versions.js';
+import { isKnownRelease } from '../../../cluster/components/patroni/versions.js';
+import { isPortable } from './other-keys.js';
 import type { Twin } from './parameters.js';
 import { takeSwitch } from './postgresql.js';
 import type { Section } from '../../../cluster/source/section.js';
@@ -16,17 +17,11 @@ export function takeTags(section: Section, twin: Twin): Tags {
     const value = takeTag(section, key, twin);
     if (value !== undefined) taken[key] = value;
   }
-  for (const [tag, since] of TAG_SINCE) {
-    if (tag in taken && taken[tag] !== false && !isSince(twin.patroni, since))
-      section.noteValue(tag, `kept, but it needs Patroni ${since} and the twin has ${twin.patroni}; write versions`, {
-        kind: 'changed',
-        affects: 'promotion',
-      });
-  }
   return taken;
 }
 
-function takeTag(section: Section, key: string, { nodeOf, askedLabels = [] }: Twin): Tags[string] | undefined {
+function takeTag(section: Section, key: string, twin: Twin): Tags[string] | undefined {
+  const { nodeOf, askedLabels = [], release } = twin;
   if (UNPARSED_TAGS.includes(key)) return takeSwitch(section, key);
   if (key === 'nostream') return readTags({ nostream: section.take(key) }).nostream;
   if (key === 'failover_priority' || key === 'sync_priority') {
@@ -35,7 +30,10 @@ function takeTag(section: Section, key: string, { nodeOf, askedLabels = [] }: Tw
       section.noteValue(key, 'changed: Patroni cannot read it, and uses 1', { kind: 'ignored' });
     return priority ?? 1;
   }
-  if (key !== 'replicatefrom') return takeLabel(section, key, askedLabels.includes(key));
+  if (key !== 'replicatefrom') {
+    const mayBeRead = !isKnownRelease(release.runs) && isPortable(key, section.values[key], twin);
+    return takeLabel(section, key, mayBeRead || askedLabels.includes(key));
+  }
   const node = nodeOf(scalarText(section.take(key)));
   if (node === null) section.note(key, omit('ignored', 'no source names that member, so the node follows the leader'));
   return node ?? undefined;
@@ -49,7 +47,7 @@ export function findAskedLabels({ launches }: Source): string[] {
   return names.map((name) => name.slice('tag_'.length));
 }
 
-/** Any label may hold a secret, so the twin gets only those that a check asks for, and mistyped tags. */
+/** Any label may hold a secret, so the twin gets only those that a check or a new release may read, and mistyped tags. */
 function takeLabel(section: Section, key: string, isAsked: boolean): Tags[string] | undefined {
   const text = scalarText(section.values[key]);
   const meant = tagMeant(key);

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { defineFault } from '../define-fault.js';
-import { wholeHost } from '../target-schema.js';
+import { wholeHost, wholeSite } from '../target-schema.js';
 
 export const kill = defineFault({
   name: 'kill',
   description:
     'Kills the container with SIGKILL. The node stops at once. Unlike in a power loss, data that the node ' +
     'had written but not yet synced to disk survives.',
-  parameters: z.strictObject({ wholeHost }),
+  parameters: z.strictObject({ wholeHost, wholeSite }),
   targets: 'any',
   peers: [],
   needs: [],

@@ -1,6 +1,6 @@
 import { distance } from 'fastest-levenshtein';
 import { didYouMean, oneOf } from '../../../core/nearest.js';
-import { passThroughOf, isMapping } from '../../../cluster/topology/pass-through-settings.js';
+import { LOCAL_NAMES, passThroughOf, isMapping } from '../../../cluster/topology/pass-through-settings.js';
 import { chosenSettings } from '../../../cluster/topology/replication.js';
 import { SCALAR_NAMES } from '../../../cluster/components/patroni/dynamic-config.js';
 import type { PassThroughSettings } from '../../../cluster/components/settings.js';
@@ -34,7 +34,9 @@ export function freeSettingComplaints({ stack }: Scenario, { topology, profile }
   if (!passThrough) return [];
   const isSynchronous = (chosenSettings(stack).synchronousMode ?? profile.synchronousMode) !== false;
   return [
-    ...misspelt(passThrough),
+    // A twin has only those near misses that the user's release may read.
+    ...(stack.layout ? [] : misspelt(passThrough)),
+    ...(stack.layout ? [] : listLocalSlips(passThrough)),
     ...onlyLocal(passThrough),
     ...controlled(passThrough, isSynchronous),
     ...unknownNodes('tags', passThrough, topology),
@@ -52,6 +54,17 @@ function misspelt({ patroni }: PassThroughSettings): Issue[] {
     const message = `expected a name of Patroni's dynamic configuration, got ${key}: did you mean ${meant}?`;
     return [{ path: ['stack', 'patroni', key], atKey: true, message }];
   });
+}
+
+function listLocalSlips({ local = {} }: PassThroughSettings): Issue[] {
+  return Object.entries(local).flatMap(([node, section]) =>
+    Object.keys(section).flatMap((key) => {
+      const meant = LOCAL_NAMES.find((name) => distance(key, name) <= SLIP_LETTERS);
+      if (meant === undefined || LOCAL_NAMES.includes(key)) return [];
+      const message = `expected a key of Patroni's section postgresql, got ${key}: did you mean ${meant}?`;
+      return [{ path: ['stack', 'local', node, key], atKey: true, message }];
+    }),
+  );
 }
 
 function onlyLocal({ patroni: { postgresql } }: PassThroughSettings): Issue[] {

@@ -27,6 +27,7 @@ const NEEDS: Readonly<Record<Selector, { role: Exclude<NodeRole, DcsName> | 'dcs
     'async-standby': { role: 'patroni', count: 3 },
     'most-lagging': { role: 'patroni', count: 2 },
     'read-replica': { role: 'patroni', count: 2 },
+    'remote-replica': { role: 'patroni', count: 2 },
     'commit-standby': { role: 'patroni', count: 2 },
     'dcs-leader': { role: 'dcs', count: 1 },
     'dcs-follower': { role: 'dcs', count: 2 },

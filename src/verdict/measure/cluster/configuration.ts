@@ -2,7 +2,9 @@ import { isDcs, recordedDcs } from '../../../cluster/components/dcs-models.js';
 import { readTags } from '../../../cluster/components/patroni/tags.js';
 import { isTruthy, parseBoolean, parseInteger, sectionOf } from '../../../cluster/components/patroni/values.js';
 import { judgeCommits, waitsForStandby } from '../../../cluster/state/commits.js';
-import { findPostgresqlMajor } from '../../../core/packages.js';
+import { findRoleParameters } from '../../../cluster/components/patroni/role-parameters.js';
+import { BY_ROLE_SINCE, isSince } from '../../../cluster/components/patroni/versions.js';
+import { findPatroniRelease, findPostgresqlMajor } from '../../../core/packages.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import type { Analysis } from '../analysis.js';
@@ -90,19 +92,25 @@ function rewindOf(stack: Stack, nodes: readonly string[]): Configuration['rewind
   return (['off', 'no-hints', 'clones'] as const).find((worse) => all.includes(worse)) ?? 'rewinds';
 }
 
-function commitsWaitOn({ postgresql, local }: Stack, node: string): boolean {
-  return waitsForStandby(local?.[node]?.parameters?.['synchronous_commit'] ?? postgresql?.['synchronous_commit']);
+function commitsWaitOn(stack: Stack, node: string): boolean {
+  return waitsForStandby(findLeaderParameter(stack, node, 'synchronous_commit'));
+}
+
+/** A parameter as a node has it while it leads. */
+function findLeaderParameter(stack: Stack, node: string, name: string): unknown {
+  const readsRoles = stack.patroniSource !== undefined || isSince(findPatroniRelease(stack), BY_ROLE_SINCE);
+  const ofRole = readsRoles ? findRoleParameters(stack, node, 'primary') : {};
+  return ofRole[name] ?? stack.local?.[node]?.parameters?.[name] ?? stack.postgresql?.[name];
 }
 
 /** PostgreSQL's default wal_sender_timeout. */
 const SENDER_TIMEOUT_MS = 60_000;
 
 /** The longest wal_sender_timeout of any node; undefined where it is off, or the running cluster's is not known. */
-export function findSenderTimeoutMs({ project, postgresql, local = {} }: Stack): number | undefined {
-  if (project) return undefined;
-  const own = Object.values(local).flatMap((node) => node.parameters?.['wal_sender_timeout'] ?? []);
-  const all = [postgresql?.['wal_sender_timeout'], ...own].map(
-    (value) => parseInteger(value, 'ms') ?? SENDER_TIMEOUT_MS,
+export function findSenderTimeoutMs(stack: Stack): number | undefined {
+  if (stack.project) return undefined;
+  const all = ['', ...Object.keys(stack.local ?? {})].map(
+    (node) => parseInteger(findLeaderParameter(stack, node, 'wal_sender_timeout'), 'ms') ?? SENDER_TIMEOUT_MS,
   );
   return all.includes(0) ? undefined : Math.max(...all);
 }

@@ -15,6 +15,7 @@ import { hasOnlyCause, writeHeadline } from '../../explain/heading/heading.js';
 import { command, copyable, inReport, label, linkManual, onScreen } from './lines.js';
 import { compareVerdicts, listMeasurements, listProven } from './measurements.js';
 import { drawRemarks, listRemarks } from './remarks.js';
+import { listSiteRows } from './site-rows.js';
 import { fitResult, FULL_ROOM } from './room.js';
 
 /** The result of a run, as a terminal, a failed test, JUnit and the top of the report show it. */
@@ -56,7 +57,7 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
   const shown = measurements
     .filter(({ name, verdict }) => room.hasAllRows || verdict !== undefined || name === 'write outage')
     .map((row) => (result.data?.background ? nameTestLoad(row) : row));
-  const all = [...shown, ...(isMeasured ? listDataRows(result) : [])];
+  const all = [...shown, ...(isMeasured ? [...listSiteRows(result), ...listDataRows(result)] : [])];
   return {
     headline: writeHeadline(named, isMeasured).text,
     groups: [{ measurements: all.toSorted(compareVerdicts) }, { rows }],

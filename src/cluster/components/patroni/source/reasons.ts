@@ -31,18 +31,17 @@ const KEYS: Reasons = [
   [/^(ctl|bootstrap\.users)$/, OWN],
   [/^log$/, LOGGING],
   [/^citus$/, leaveUntested('cluster', 'the twin is one group, without Citus')],
-  [/^thread_(pool|stack)_size$/, SIZING],
   [/^bootstrap\.(method|post_init|post_bootstrap)$/, omit('data', 'it runs once, when the cluster is created')],
-  [/^postgresql\.(pg_rewind|pgpass|pg_ident|krbsrvname|database)$/, OWN],
+  [/^postgresql\.(pg_rewind|pgpass|pg_ident|pg_hosts|krbsrvname|database)$/, OWN],
   [/^postgresql\.(scope|proxy_address|(data|config|bin)_dir|(bin|config_base)_name)$/, OWN],
   [/^postgresql\.use_unix_socket(_repl)?$/, TRANSLATED],
   [/^postgresql\.(pre_promote|before_stop)$/, SCRIPT],
   [/^postgresql\.rewind$/, NO_SETTING],
 ];
 
-/** Returns why the twin lacks a key, by its path in a patroni.yml. Patroni reads no key beside these and the twin's. */
-export function explainKey(path: string): Reason {
-  return KEYS.find(([pattern]) => pattern.test(path))?.[1] ?? IGNORED;
+/** Returns why the twin lacks a key, by its path in a patroni.yml; undefined if it can have it. */
+export function explainKey(path: string): Reason | undefined {
+  return KEYS.find(([pattern]) => pattern.test(path))?.[1];
 }
 
 const PARAMETERS: Reasons = [

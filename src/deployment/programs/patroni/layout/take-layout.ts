@@ -5,9 +5,10 @@ import type { Findings, Place, Section } from '../../../../cluster/source/sectio
 import type { WalReport } from '../../../../cluster/state/lasting-troubles.js';
 import type { Layout, Legend, NodeLayout } from '../../../../cluster/topology/layout.js';
 import type { Programs } from '../../../deployment.js';
+import type { PatroniMember } from '../../../../cluster/components/patroni/client.js';
 import { readDynamicConfig } from '../../../../cluster/components/patroni/dynamic-config.js';
 import { usedDcsSection } from '../../../../cluster/components/patroni/node-config.js';
-import { isTruthy, parseInteger } from '../../../../cluster/components/patroni/values.js';
+import { isTruthy, parseInteger, scalarText, type Mapping } from '../../../../cluster/components/patroni/values.js';
 import { Accounts } from './accounts.js';
 import { initdbOptions, type NodeContext } from './context.js';
 import { takeAgent, takeDcsClient } from './dcs-client.js';
@@ -23,11 +24,15 @@ interface LayoutSources {
   wal: WalReport | undefined;
   dynamic: Section;
   etcd: Programs['etcd'];
+  /** By node: the keys of its file that the twin gets as they are. */
+  otherKeys: Readonly<Record<string, Mapping>>;
+  /** Those of a running cluster, in the order of the nodes. */
+  members?: readonly PatroniMember[] | undefined;
 }
 
 /** Translates the user's hosts, addresses and logins into stand-ins, with their mistakes. */
 export function takeLayout(
-  { network, nodeCount, dynamic, etcd, wal }: LayoutSources,
+  { network, nodeCount, dynamic, etcd, wal, otherKeys, members }: LayoutSources,
   findings: Findings,
 ): { layout: Layout; legend: Legend } {
   const { standIns } = network;
@@ -40,15 +45,24 @@ export function takeLayout(
     const locate = (setting: string, place: Place): void => standIns.locate(`nodes.${machine.node}.${setting}`, place);
     return { ...shared, machine, owner, file: owner.file, locate };
   });
-  const nodes = contexts.map((context): [string, NodeLayout] => {
+  const nodes = contexts.map((context, index): [string, NodeLayout] => {
     const { node, addresses } = context.machine;
     const shown = addresses.find((one) => !INVENTED.test(one)) ?? addresses[0];
     if (shown !== undefined) standIns.names[node] = shown;
     const dcsClient = takeDcsClient(context, etcd.hasOwnFiles);
     const agent = etcd.members && takeAgent(context, etcd.members);
+    const others = otherKeys[context.owner.node];
+    const own = { site: takeSite(context, members?.[index]), otherKeys: isTruthy(others) ? others : undefined };
     return [
       node,
-      { ...identityOf(context, files), dcs: etcd.members?.listed.get(node), ...agent, dcsClient, ...takeNode(context) },
+      {
+        ...identityOf(context, files),
+        ...own,
+        dcs: etcd.members?.listed.get(node),
+        ...agent,
+        dcsClient,
+        ...takeNode(context),
+      },
     ];
   });
   if (network.isTrial) findings.assume('addresses of the loopback', 'a trial with all nodes on one host', PREMISE);
@@ -68,6 +82,19 @@ export function takeLayout(
   // The copy has no undefined values, and no object twice, which YAML would write as an alias.
   const plain = JSON.parse(JSON.stringify(layout)) as Layout;
   return { layout: plain, legend: { names: standIns.names, places: standIns.places } };
+}
+
+/** A node without a file gets no site: that of another node would be a guess which decides where commits wait. */
+function takeSite({ machine: { file }, owner, locate }: NodeContext, member?: PatroniMember): string | undefined {
+  if (file && 'site' in file.values) locate('site', file.place('site'));
+  if (!file && !member && isTruthy(owner.file?.values['site']))
+    owner.file?.note('site', {
+      why: 'assumed: the nodes whose files are not given have no site',
+      kind: 'assumed',
+      option: '--patroni FILE',
+      changesSettings: true,
+    });
+  return member?.site || scalarText(file?.take('site')) || undefined;
 }
 
 /** Patroni keeps its keys below /namespace/scope (dcs/__init__.py). `etcd` and `etcd3` do not see each other's keys. */

@@ -1,0 +1,2 @@
+# HAProxy runs beside the applications.
+--site apps: haproxy
