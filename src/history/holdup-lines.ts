@@ -17,7 +17,6 @@ export const HOLDUP_LINES = {
   priority: /(?<![^\s"])(?<other>[^\s"]+) has equally tolerable WAL position and priority/,
   site: /in the current site \S+ is possible, while my site is|to the requested site \S+ is (not )?possible/,
   backoff: /wal position moved since last heart beat loop/,
-  'no-standby': /No active replication connections from Patroni members|don't satisfy synchronous_cross_site/,
   'no-quorum': /Quorum requirement \d+ can not be reached/,
   'start-failed': /failed to start postgres|trying and failing to start postgres/,
   'single-user': /doing crash recovery in a single user mode/,

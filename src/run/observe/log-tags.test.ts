@@ -30,6 +30,14 @@ describe('what a log line means', () => {
       'FATAL:  could not receive data from WAL stream: ERROR:  requested starting point 0/7000000 is ahead of the WAL flush position of this server 0/6004378',
       'wal-ahead',
     ],
+    [
+      "LOG:  walreceiver requested start point 0/07000000 on timeline 1 is ahead of the upstream server's flush position 0/06004378, waiting",
+      'wal-ahead',
+    ],
+    // Patroni 5.0.0
+    ['INFO: Local failover in the current site east is possible, while my site is west', 'holdup'],
+    ['INFO: My (patroni2) wal position moved since last heart beat loop, 8 seconds until leader race', 'holdup'],
+    ['INFO: pg_rewind is not possible: use_pg_rewind is not enabled in Patroni configuration', null],
     ['ERROR:  could not start WAL streaming: ERROR:  replication slot "analytics" does not exist', 'slot-missing'],
     ['INFO: data dir for the cluster is not empty, but system ID is invalid; consider doing', 'data-unusable'],
   ])('%s', (line, tag) => {
