@@ -110,8 +110,10 @@ export function findEndangeredLeader(
   configuration: Configuration,
 ): string | undefined {
   const isOfSite = situations.some((one) => one === 'leader-site-lost' || one === 'other-site-lost');
+  // A leader that hands over may be stopping for good.
+  const all = situations.map((one) => (one === 'handover' ? 'leader-gone' : one));
   return listLosses(configuration)
-    .filter(({ situation, site }) => situations.includes(situation) && isOfSite === (site !== undefined))
+    .filter(({ situation, site }) => all.includes(situation) && isOfSite === (site !== undefined))
     .find((loss) => [losesQuorum, losesStandbys, lacksStandby].some((stops) => stops(loss, configuration)))?.leader
     .name;
 }

@@ -75,7 +75,7 @@ describe('a static audit', () => {
     ['a script', check('option external-check', 'external-check command /bin/x'), {}, 'inconclusive', []],
     ['an agent', replace('check port 8008', '$& agent-check agent-port 9'), {}, 'inconclusive', []],
     ['a login at etcd', LOGIN, { patroni: '4.0.10' }, 'pass', []],
-    ['settings by role on 4.2', BY_ROLE, { patroni: '4.2.0' }, 'fail', ['asynchronous']],
+    ['settings by role on 5.0', BY_ROLE, { patroni: '5.0.0' }, 'fail', ['asynchronous']],
     ['settings by role on 4.1', BY_ROLE, { patroni: '4.1.4' }, 'pass', ['ignored-settings']],
     [
       'a race backoff on 4.1',
@@ -120,7 +120,7 @@ describe('a static audit', () => {
   });
 
   it('points to parameters_primary, and patches no parameter that it overrules', async () => {
-    const { warnings, remedies } = await auditStatically({ change: BY_ROLE }, { running: { patroni: '4.2.0' } });
+    const { warnings, remedies } = await auditStatically({ change: BY_ROLE }, { running: { patroni: '5.0.0' } });
     expect(warnings[0]?.fix?.changes.join()).toContain('in parameters_primary');
     expect([remedies.patchCommand, remedies.editConfig]).toEqual([null, null]);
   });

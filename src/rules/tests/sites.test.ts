@@ -59,7 +59,7 @@ describe('the forecast', () => {
   // The rules that rule the RTO out in each of FAILURES.
   it.for<[string, Variation, string[]]>([
     ['three sites', { sites: 'east west north', dynamic: [...STRICT, cross('remote_only')] }, ['', '', '', '']],
-    ['one remote node', { sites: 'east east west', dynamic: [...STRICT, cross('remote_only')] }, [CROSS, '', `${CROSS} ${LEFT}`, `${CROSS} ${LEFT}`]],
+    ['one remote node', { sites: 'east east west', dynamic: [...STRICT, cross('remote_only')] }, [CROSS, CROSS, `${CROSS} ${LEFT}`, `${CROSS} ${LEFT}`]],
     ['two and two', { sites: 'east east west west', dynamic: [...STRICT, cross('remote_only')] }, ['', '', CROSS, CROSS]],
     ['two and two that prefer', { sites: 'east east west west', dynamic: [...STRICT, cross('prefer_remote')] }, ['', '', '', '']],
     ['two and two in balance', { sites: 'east east west west', dynamic: [...STRICT, cross('balanced')] }, ['', '', '', '']],
@@ -90,6 +90,8 @@ describe('the forecast', () => {
   });
 
   it('begins with a leader under which the harm shows', async () => {
+    const alone = await read({ sites: 'east east west', dynamic: [...STRICT, cross('remote_only')] });
+    for (const name of ['leader-kill', 'leader-stop']) expect((await ask(name, alone)).stack.firstLeader).toBe('patroni3');
     const input = await read({ sites: 'east east west', answers: TWO_IN_EAST });
     expect((await ask('leader-site-loss', input)).stack.firstLeader).toBe('patroni1');
     expect((await ask('other-site-loss', input)).stack.firstLeader).toBe('patroni3');

@@ -22,10 +22,10 @@ it.each([
 });
 
 it.each([
-  ['4.1.7', '17.12', 'not with Patroni 4.1.7.'],
-  ['4.1.10', '18', 'not with Patroni 4.1.10.'],
+  ['5.0.1', '17.12', 'not with Patroni 5.0.1.'],
+  ['5.0.10', '18', 'not with Patroni 5.0.10.'],
   ['4.1.6', '19beta1', 'not with PostgreSQL 19.'],
-  ['4.2.x', '19.0', 'not with Patroni 4.2.x or PostgreSQL 19.'],
+  ['5.1.x', '19.0', 'not with Patroni 5.1.x or PostgreSQL 19.'],
 ])('Patroni %s with PostgreSQL %s is newer than what was tested', (patroni, postgresql, note) => {
   expect(describeUntestedVersions({ patroni, postgresql })).toContain(note);
 });
