@@ -47,6 +47,8 @@ export interface Subject {
 export type Situation =
   | 'leader-gone'
   | 'leader-silent'
+  /** The silent leader lives on. */
+  | 'leader-cut'
   | 'leader-demotes'
   | 'host-lost'
   | 'leader-site-lost'
@@ -54,6 +56,8 @@ export type Situation =
   | 'network-blip'
   | 'patroni-hangs'
   | 'patroni-dies'
+  /** What becomes of the leader's killed Patroni is up to its unit. */
+  | 'unit-decides'
   | 'postgres-dies'
   | 'disk-hangs'
   | 'handover'
