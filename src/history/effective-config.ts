@@ -93,6 +93,8 @@ export interface EffectiveConfig extends Base, ProgramsInForce {
     quorumCommit?: true;
     synchronousModeStrict: boolean;
     failsafeMode: boolean;
+    /** In strict mode, a new leader's commits wait until its Patroni has named a standby that streams. */
+    choosesStandby?: true;
     /** primary_race_backoff, where it is in force. */
     raceBackoffMs?: number;
     /** PostgreSQL's wal_receiver_status_interval, where the stack sets it. */

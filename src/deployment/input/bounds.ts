@@ -8,7 +8,7 @@ import type { TimedConfiguration } from '../../verdict/model/adviser.js';
 import { leaseOf } from '../../verdict/model/lease.js';
 import { findSenderTimeoutMs } from '../../verdict/measure/cluster/configuration.js';
 import { leaderDropOf } from '../../verdict/model/silent-nodes.js';
-import { findStandbyAhead, willLackQuorum } from '../../verdict/model/strict-mode.js';
+import { findStandbyAhead, willAwaitChoice, willLackQuorum } from '../../verdict/model/strict-mode.js';
 import { predict } from '../../verdict/model/predictions.js';
 import { mayConfirm } from '../../verdict/hazards/promises.js';
 import { predictAddressTimes } from '../programs/keepalived/timing.js';
@@ -65,7 +65,8 @@ export function boundsOf(
     patroniVersion: version,
     senderTimeoutMs: findSenderTimeoutMs(stack),
     standbyAhead: findStandbyAhead('gone', { patroni, commitsWait, synchronous, confirmers }),
-    lacksQuorum: willLackQuorum('gone', { patroni, commitsWait, confirmers }),
+    lacksQuorum: willLackQuorum('gone', { patroni, commitsWait, confirmers }, version),
+    awaitsChoice: willAwaitChoice('gone', { patroni, commitsWait, confirmers }),
   } as const;
   const { timing } = alone.dcs.model;
   const hasDcsBeside = listMachines(stack.layout).some(

@@ -1,6 +1,6 @@
 import type { PatroniConfig } from '../../cluster/components/patroni/client.js';
 import { withTimesInForce } from '../../cluster/components/patroni/times-in-force.js';
-import { isSince, SETTINGS_SINCE } from '../../cluster/components/patroni/versions.js';
+import { isSince, namesStrictStandbys, SETTINGS_SINCE } from '../../cluster/components/patroni/versions.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { SETTING_ROWS, valueInForce } from '../../cluster/components/settings-table.js';
 
@@ -27,11 +27,15 @@ export function patroniInForce(given: PatroniConfig, version: string): Effective
   const backoff = backsOff ? { raceBackoffMs: config.primary_race_backoff * 1000 } : {};
   const quorum = config.synchronous_mode === 'quorum' ? { quorumCommit: true as const } : {};
   const found = valuesInForce('patroni', (_name, own) => config[own]) as unknown as EffectiveConfig['patroni'];
+  // A quorum has the other replicas already, unless their sites have kept them out of it.
+  const hasVoters = 'quorumCommit' in quorum && ['any', 'balanced'].includes(config.synchronous_cross_site);
+  const chooses = found.synchronousMode && found.synchronousModeStrict && namesStrictStandbys(version) && !hasVoters;
   // Without synchronous mode, strict has no effect (ha.py, process_sync_replication).
   return {
     ...found,
     synchronousModeStrict: found.synchronousMode && found.synchronousModeStrict,
     ...quorum,
     ...backoff,
+    ...(chooses && { choosesStandby: true as const }),
   };
 }

@@ -23,6 +23,8 @@ export interface TimerInput {
   standbyAhead?: 'follows' | 'stays-out' | undefined;
   /** With quorum commit, no standby is left to confirm the new leader's commits. */
   lacksQuorum?: boolean | undefined;
+  /** In strict mode, the new leader has to name another standby before a commit returns. */
+  awaitsChoice?: boolean | undefined;
   /** PostgreSQL's wal_sender_timeout; absent where it is off or unknown. */
   senderTimeoutMs?: number | undefined;
 }

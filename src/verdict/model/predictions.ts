@@ -14,7 +14,7 @@ import { withRecoveryWork } from './recovery-work.js';
 
 export type { Bound, FailureMode, PredictionInput } from './bound.js';
 
-export interface Predictions extends Pick<PredictionInput, 'isFrozen' | 'standbyAhead' | 'lacksQuorum'> {
+export interface Predictions extends Pick<PredictionInput, 'isFrozen' | 'standbyAhead' | 'lacksQuorum' | 'awaitsChoice'> {
   mode: FailureMode;
   phases: Record<Exclude<PhaseName, 'rejoin'>, Bound>;
   /** T1 → T8. `maxMs` is Infinity where the new leader waits for the old one, and it is not known when that is back. */
@@ -49,13 +49,13 @@ export function predict(given: PredictionInput): Predictions {
   const input: PredictionInput = given.resetMs === undefined ? given : { ...given, mode: 'gone' };
   const takeover = takeoverOf(input);
   const bounds = withLeaderDrop(withRecoveryWork(fromSettings(input, takeover), input.work), input, takeover.attemptMs);
-  const { dcsLeaderLostMs, dcs, config, isFrozen, standbyAhead, lacksQuorum } = input;
+  const { dcsLeaderLostMs, dcs, config, isFrozen, standbyAhead, lacksQuorum, awaitsChoice } = input;
   const renewsLease = findRenewalMs(dcs.model.timing, config.dcs, dcsLeaderLostMs) > 0;
   return {
     ...bounds,
     isFrozen,
     standbyAhead,
-    ...(lacksQuorum && { lacksQuorum }),
+    ...(lacksQuorum && { lacksQuorum }), ...(awaitsChoice && { awaitsChoice }),
     ...(renewsLease && { dcsLeaderLostMs }),
   };
 }

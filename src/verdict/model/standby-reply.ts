@@ -1,6 +1,6 @@
 import type { EffectiveConfig } from '../../history/events.js';
 
-type Timers = Pick<EffectiveConfig['patroni'], 'loopWaitMs' | 'statusIntervalMs'>;
+type Timers = Pick<EffectiveConfig['patroni'], 'loopWaitMs' | 'statusIntervalMs' | 'choosesStandby'>;
 
 /** PostgreSQL's default wal_receiver_status_interval. */
 const STATUS_INTERVAL_MS = 10_000;
@@ -22,8 +22,10 @@ export function estimateRewindWaitMs(timers: Timers): number {
  */
 export function findReplyWaitMs(
   streamsMs: number,
-  { loopWaitMs, statusIntervalMs = STATUS_INTERVAL_MS }: Timers,
+  { loopWaitMs, statusIntervalMs = STATUS_INTERVAL_MS, choosesStandby }: Timers,
 ): number {
+  // Patroni writes WAL when it names the standby, and that wait is a timer of its own.
+  if (choosesStandby) return 0;
   const snapshotMs = streamsMs < SNAPSHOT_MS ? SNAPSHOT_MS - streamsMs : Infinity;
   // 0 turns the status off.
   return Math.min(2 * loopWaitMs, snapshotMs, statusIntervalMs || Infinity);

@@ -1,3 +1,4 @@
+import { isSince } from '../../cluster/components/patroni/versions.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { Configuration } from '../hazards/promises.js';
 import type { FailureMode, TimerInput } from './bound.js';
@@ -26,12 +27,23 @@ const LIVES_ON: readonly FailureMode[] = ['switchover', 'cut-from-dcs', 'crash-f
 
 /**
  * Whether the new leader's quorum consists of the old leader alone. Outside strict mode Patroni drops it, but changes
- * nothing for loop_wait after a promotion (ha.py, process_sync_replication).
+ * nothing for loop_wait after a promotion (ha.py, process_sync_replication). Patroni 5 drops it at once.
  */
-export function willLackQuorum(mode: FailureMode, standbys: Omit<Standbys, 'synchronous'>): boolean {
+export function willLackQuorum(mode: FailureMode, standbys: Omit<Standbys, 'synchronous'>, version = '0'): boolean {
   const { patroni, commitsWait = true, confirmers } = standbys;
+  if (isSince(version, '5.0')) return false;
   const waits = patroni.quorumCommit === true && !patroni.synchronousModeStrict && commitsWait;
   return waits && confirmers === 2 && !LIVES_ON.includes(mode);
+}
+
+/**
+ * Whether the new leader's commits wait for its next cycle. Patroni 5 promotes with the old leader as the standby, and
+ * replaces it only in a cycle that finds another replica streaming (ha.py, _process_multisync_prepromote). POST /wakeup
+ * makes the replicas follow at once, but the cycle that comes with the promotion is usually still too early.
+ */
+export function willAwaitChoice(mode: FailureMode, standbys: Omit<Standbys, 'synchronous'>): boolean {
+  const { patroni, commitsWait = true, confirmers } = standbys;
+  return patroni.choosesStandby === true && commitsWait && confirmers > 2 && mode !== 'crash-in-place';
 }
 
 interface Standbys extends Pick<Configuration, 'patroni' | 'rewind' | 'commitsWait'> {

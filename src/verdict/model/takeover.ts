@@ -148,7 +148,8 @@ function findStandbyWaitMs({ config: { patroni }, members }: PredictionInput): n
 function clientOf(input: PredictionInput): Bound {
   const { config, mode, writePacingMs } = input;
   const { loopWaitMs, synchronousModeStrict } = config.patroni;
-  const rewindMs = input.standbyAhead ? sumTimers(input, 'standby-rewind') : 0;
+  const choiceMs = input.awaitsChoice ? sumTimers(input, 'standby-choice') : 0;
+  const rewindMs = input.standbyAhead ? sumTimers(input, 'standby-rewind') + choiceMs : 0;
   const strictMs = Math.max(findStandbyWaitMs(input), rewindMs);
   const wait =
     rewindMs > findStandbyWaitMs(input)

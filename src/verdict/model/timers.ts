@@ -112,6 +112,13 @@ const TIMERS = {
     longestMs: ({ config }) => estimateRewindWaitMs(config.patroni),
     isEndless: ({ standbyAhead }) => standbyAhead === 'stays-out',
   },
+  'standby-choice': {
+    of: "the new leader's choice of a standby",
+    phase: 'client',
+    track: 'node',
+    settings: () => ofPatroni('loop_wait'),
+    longestMs: ({ config }) => config.patroni.loopWaitMs,
+  },
   'quorum-change': {
     of: 'the new leader to give up its lost standby',
     phase: 'client',
@@ -207,10 +214,11 @@ export function sumTimers(input: TimerInput, ...names: TimerName[]): number {
 }
 
 /** The timers from the death of the leader's host until the first write of its successor. */
-export function listFailoverTimers({ standbyAhead, lacksQuorum }: TimerInput): TimerName[] {
+export function listFailoverTimers({ standbyAhead, lacksQuorum, awaitsChoice }: TimerInput): TimerName[] {
   const ofElection = ['replica-loop', 'dead-peer', 'race-backoff'] as const;
   const ofNode: TimerName[] = ['promotion'];
   if (standbyAhead) ofNode.push('standby-rewind');
+  if (awaitsChoice) ofNode.push('standby-choice');
   if (lacksQuorum) ofNode.push('quorum-change');
   const ofRoute = ['router-checks', 'pooler-retry', 'leader-drop', 'client-timeout'] as const;
   return ['dcs-election', 'leader-key', ...ofElection, ...ofNode, ...ofRoute];

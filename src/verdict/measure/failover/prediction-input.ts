@@ -5,7 +5,7 @@ import type { EffectiveConfig } from '../../../history/events.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import { mayConfirm } from '../../hazards/promises.js';
-import { findStandbyAhead, willLackQuorum } from '../../model/strict-mode.js';
+import { findStandbyAhead, willAwaitChoice, willLackQuorum } from '../../model/strict-mode.js';
 import { writtenIn } from '../cluster/configuration.js';
 import { findSyncKey } from '../cluster/sync-key.js';
 import { resetDuring } from '../cluster/watchdog.js';
@@ -50,7 +50,8 @@ export function predictionInput(
     patroniVersion: start?.versions.patroni,
     members: up.length,
     standbyAhead: findStandbyAhead(mode, standbys),
-    lacksQuorum: willLackQuorum(mode, standbys),
+    lacksQuorum: willLackQuorum(mode, standbys, start?.versions.patroni),
+    awaitsChoice: willAwaitChoice(mode, standbys),
     work: leaderWorkIn(facts, { fromMs: upBeforeMs, toMs: T8?.atMs ?? Infinity }),
     oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
     sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,

@@ -18,7 +18,7 @@ import { routesAt } from '../failover/milestones.js';
 import { durationOf, type Interval } from '../../../core/interval.js';
 import { measureOldLeader } from './old-leader.js';
 import type { Outage } from './outage.js';
-import { findRewindWait } from './standby-rewind.js';
+import { findAwaitedRewind, findRewindWait } from './standby-rewind.js';
 
 /** A timer of model/timers.ts, as it ran in one outage. It takes as long on any machine. */
 export interface Timer extends Term {
@@ -67,8 +67,8 @@ export function listTimers(outage: Outage<Write>, facts: Facts, analysis: Analys
   };
   const seen = { analysis, facts, config, outage, input };
   const within = ({ predictions }: Pick<FailoverFacts, 'predictions'>): Seen => {
-    const { mode = 'gone', dcsLeaderLostMs, isFrozen, standbyAhead, lacksQuorum } = predictions ?? {};
-    return { ...seen, input: { ...input, mode, dcsLeaderLostMs, isFrozen, standbyAhead, lacksQuorum } };
+    const { mode = 'gone', dcsLeaderLostMs, isFrozen, standbyAhead, lacksQuorum, awaitsChoice } = predictions ?? {};
+    return { ...seen, input: { ...input, mode, dcsLeaderLostMs, isFrozen, standbyAhead, lacksQuorum, awaitsChoice } };
   };
   const cut = measureSparedLoad(seen);
   const failovers = analysis.failovers.filter(({ milestones: { T3, T4 = T3 } }) => isStampInside(T4, outage));
@@ -273,10 +273,23 @@ function measureNewLeader(seen: Seen, failover: FailoverFacts): Timer[] {
   if (!T4 || !T6) return [];
   const writableMs = findWritableMs(seen);
   const quorum = seen.input.lacksQuorum ? measure('quorum-change', seen, T6.atMs, writableMs) : undefined;
-  const wait = quorum ?? measureRewind(seen, failover);
-  const ownMs = Math.max(0, Math.min(wait ? T6.atMs : Infinity, writableMs) - T4.atMs);
+  const waits = seen.input.awaitsChoice
+    ? measureChoice(seen, failover, { fromMs: T6.atMs, toMs: writableMs })
+    : [quorum ?? measureRewind(seen, failover) ?? []].flat();
+  const ownMs = Math.max(0, Math.min(waits.length > 0 ? T6.atMs : Infinity, writableMs) - T4.atMs);
   const own = { ...createTerm('promotion', seen.input), longestMs: () => ownMs, unusedMs: 0 };
-  return [...(ownMs > 0 && routerModelOf(seen.config).polling?.(seen.config) ? [own] : []), ...(wait ? [wait] : [])];
+  return [...(ownMs > 0 && routerModelOf(seen.config).polling?.(seen.config) ? [own] : []), ...waits];
+}
+
+/** From the promotion to the first commit, a standby may have to rewind, and then the new leader has to name it. */
+function measureChoice(seen: Seen, failover: FailoverFacts, { fromMs, toMs }: Interval): Timer[] {
+  const rewind = findAwaitedRewind({ ...failover, facts: seen.facts });
+  if (!rewind && !seen.input.standbyAhead) return [measure('standby-choice', seen, fromMs, toMs)];
+  const streams =
+    rewind && seen.facts.logs.find(({ tag, node, t }) => tag === 'streaming' && node === rewind.node && t > rewind.t);
+  const streamsMs = rewind ? Math.min(streams?.t ?? toMs, toMs) : fromMs;
+  const { used: _machineTime, ...rewinding } = measure('standby-rewind', seen, fromMs, streamsMs);
+  return [rewinding, measure('standby-choice', seen, streamsMs, toMs)];
 }
 
 /** A pooler also pauses when its server was away for a moment without a failover. Its errors show that. */
