@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative, sep } from 'node:path';
 import { scenariosDirectory } from '../../core/paths.js';
 
 const EXTENSION = '.yaml';
@@ -19,8 +19,10 @@ export function scenarioFiles(directory = scenariosDirectory()): ReadonlyMap<str
 }
 
 function filesIn(directory: string): Map<string, string> {
-  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) =>
-    file.endsWith(EXTENSION),
+  // The clusters of our own tests have YAML files too, such as their answers.
+  const isOfTests = (file: string): boolean => directory === scenariosDirectory() && file.startsWith(`tests${sep}`);
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith(EXTENSION) && !isOfTests(file),
   );
   const nameOf = (file: string): string =>
     NAMED_FOLDERS.includes(dirname(file)) ? file.slice(0, -EXTENSION.length) : basename(file, EXTENSION);
