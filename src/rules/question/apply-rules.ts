@@ -5,7 +5,7 @@ import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 import type { Input } from '../../deployment/input/input.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
 import { findPart } from '../../scenario/faults/selectors.js';
-import { hitsSite } from '../../scenario/faults/whole-host.js';
+import { hitsSite } from '../../scenario/faults/target-schema.js';
 import type { WantedPlacement } from '../../scenario/file/placement.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { listFaults } from '../../scenario/file/steps.js';

@@ -1,7 +1,7 @@
 import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
 import { findPart } from '../../scenario/faults/selectors.js';
-import { hitsSite } from '../../scenario/faults/whole-host.js';
+import { hitsSite } from '../../scenario/faults/target-schema.js';
 import { losesDcs } from '../../scenario/file/departures.js';
 import type { FaultStep, Scenario } from '../../scenario/file/schema.js';
 import { listFaults, withStepTargets } from '../../scenario/file/steps.js';

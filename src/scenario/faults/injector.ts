@@ -15,7 +15,7 @@ import { undoKindOf } from './undo/registry.js';
 import { dcsOf } from '../../cluster/components/dcs-registry.js';
 import { prepareFault } from './prepare.js';
 import type { StoredUndo, AnyUndoKind } from './undo/define-undo.js';
-import { hitsSite } from './whole-host.js';
+import { hitsSite } from './target-schema.js';
 import type { EffectTarget } from './effect.js';
 
 type Injection = InjectionOf<StoredUndo>;

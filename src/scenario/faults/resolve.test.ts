@@ -126,7 +126,15 @@ describe('a target', () => {
     expect(await resolved('all-dcs', { lastLeader: () => 'patroni3' })).toEqual(['etcd2', 'etcd3']);
   });
 
-  it.each(SELECTORS.filter((selector) => !(selector in ofSites)))('%s', async (selector) => {
+  it.each([
+    ['east west north', 'patroni2'],
+    ['east east west', 'patroni3'],
+  ])('remote-replica of the sites %s is %s: never beside the leader, and synchronous if it can be', async (zones, node) => {
+    const services = zones.split(' ').map((zone, index) => ({ name: `patroni${index + 1}`, zone }));
+    expect(await resolved('remote-replica', stack(services) as unknown as ResolveContext)).toEqual([node]);
+  });
+
+  it.each(SELECTORS.filter((selector) => !(selector in ofSites) && selector !== 'remote-replica'))('%s', async (selector) => {
     expect(await resolved(selector, { oldLeader: () => 'patroni3' })).toEqual(expected[selector]);
   });
 

@@ -48,3 +48,8 @@ export const wholeSite = z
   .boolean()
   .optional()
   .describe("With `true`, the fault hits every program in the target's site. stack.layout says which those are.");
+
+/** Whether a step takes away the whole site of its target. */
+export function hitsSite(step: object): boolean {
+  return 'wholeSite' in step && step.wholeSite === true;
+}

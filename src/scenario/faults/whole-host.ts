@@ -10,11 +10,6 @@ interface Reach {
   wholeSite?: boolean | undefined;
 }
 
-/** Whether a step takes away the whole site of its target. */
-export function hitsSite(step: object): boolean {
-  return 'wholeSite' in step && step.wholeSite === true;
-}
-
 /** The site of a twin's node; undefined where the layout gives it none. */
 export function findZone(
   { name }: Pick<StackNode, 'name'>,

@@ -12,7 +12,7 @@ import {
 import type { FailureMode } from '../faults/failure-mode.js';
 import { peersOf, traitsOf } from '../faults/registry.js';
 import { findPart } from '../faults/selectors.js';
-import { hitsSite } from '../faults/whole-host.js';
+import { hitsSite } from '../faults/target-schema.js';
 import type { Departure } from './built-in-schema.js';
 import type { FaultStep, Scenario } from './schema.js';
 import { listFaults, singleSteps } from './steps.js';

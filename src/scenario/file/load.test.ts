@@ -151,7 +151,7 @@ expect:
     ['{ fault: kill, target: leader, hld: 3s }', '34: expected a known key, got hld: did you mean hold?'],
     [
       '{ fault: kill, target: leader, grace: 3s }',
-      '34: expected one of the keys fault, target, wholeHost, silent, hold, id, seed, optional or repeat, got grace',
+      '34: expected one of the keys fault, target, wholeHost, wholeSite, silent, hold, id, seed, optional or repeat, got grace',
     ],
     [
       '{ fault: stop, target: leader, grace: 5 }',

@@ -6,7 +6,7 @@ import { loadProfile } from '../../cluster/topology/profile.js';
 import { loadTopology, topologyOf, usesSetting } from '../../cluster/topology/topology.js';
 import { NotPossibleError } from '../../core/errors.js';
 import { listSites, spansSites } from '../../cluster/topology/layout-sites.js';
-import { hitsSite } from '../faults/whole-host.js';
+import { hitsSite } from '../faults/target-schema.js';
 import { hasService } from '../clients/service/options.js';
 import type { Case } from './departures.js';
 import { DEFAULT_PROFILE, DEFAULT_TOPOLOGY, type Scenario } from './schema.js';

@@ -1,5 +1,5 @@
 import { findSite, listSites } from '../../cluster/topology/layout-sites.js';
-import { hitsSite } from '../../scenario/faults/whole-host.js';
+import { hitsSite } from '../../scenario/faults/target-schema.js';
 import type { Analysis } from '../measure/analysis.js';
 import { findSyncKey, listSyncKeys } from '../measure/cluster/sync-key.js';
 

@@ -98,9 +98,10 @@ function commitsWaitOn(stack: Stack, node: string): boolean {
 
 /** A parameter as a node has it while it leads. */
 function findLeaderParameter(stack: Stack, node: string, name: string): unknown {
-  const readsRoles = stack.patroniSource !== undefined || isSince(findPatroniRelease(stack), BY_ROLE_SINCE);
-  const ofRole = readsRoles ? findRoleParameters(stack, node, 'primary') : {};
-  return ofRole[name] ?? stack.local?.[node]?.parameters?.[name] ?? stack.postgresql?.[name];
+  const ofRole = findRoleParameters(stack, node, 'primary')[name];
+  const isRead =
+    ofRole !== undefined && (stack.patroniSource !== undefined || isSince(findPatroniRelease(stack), BY_ROLE_SINCE));
+  return isRead ? ofRole : stack.local?.[node]?.parameters?.[name] ?? stack.postgresql?.[name];
 }
 
 /** PostgreSQL's default wal_sender_timeout. */
