@@ -255,6 +255,8 @@ export const campaignSchema = z.object({
   /** The scenario's load and steps: campaigns are comparable only if these are equal. */
   load: z.record(z.string(), z.unknown()),
   steps: z.array(z.unknown()),
+  /** Tells whether the commands and the SQL of the steps have changed (command-sums.ts). */
+  commandSums: z.string().optional(),
   /** The lowered load of its baseline, with which its first round begins. */
   initialWritesPerSecond: z.int().positive().optional(),
   seed: z.int(),
@@ -433,6 +435,8 @@ export interface CampaignResult extends Campaign {
   /** Where several hosts ran the rounds. */
   hosts: HostComparison[];
   comparison: Comparison | null;
+  /** Why a later release has retracted its pass. Its verdict is then inconclusive. */
+  retraction?: string;
   /** The error that ended it early. Scripts take a key `error` for the sign of a command without a result. */
   stoppedBy?: string;
   /** Why the file of --save-baseline was not written. */

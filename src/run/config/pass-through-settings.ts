@@ -12,8 +12,7 @@ import { isSameValue, type ServerParameter } from '../../cluster/components/patr
 import { parameterNames } from '../../cluster/components/patroni/parameter-names.js';
 import { dependsOnRole } from '../../cluster/components/patroni/role-parameters.js';
 import type { Topology } from '../../cluster/topology/topology.js';
-import { maskStack } from '../../cluster/topology/mask-stack.js';
-import { hideInParameter } from '../../cluster/components/patroni/written-secrets.js';
+import { hideInSetting, maskStack } from '../../cluster/topology/mask-stack.js';
 
 const PARAMETERS = `SELECT wanted.name AS name, s.setting, s.unit, s.vartype, s.pending_restart AS pending,
     current_setting(wanted.name, true) AS shown
@@ -134,7 +133,7 @@ export async function parametersInForce(
  * secret gets a digest, so that the judge sees the difference.
  */
 export function valueInForce(row: Row, wanted: string | number | boolean): string {
-  if (isInForce(row, wanted)) return hideInParameter(row.name, String(wanted));
+  if (isInForce(row, wanted)) return hideInSetting(['parameters', row.name], String(wanted));
   const shown = row.shown ?? '';
   return maskParameter(row.name, shown).replaceAll(HIDDEN, digestSecret(shown));
 }
