@@ -21,7 +21,7 @@ const OPTIONS: Groups = {
   'Your application:': 'app url clients',
   'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
   'Your cluster:':
-    'patroni show-config haproxy pgbouncer etcd keepalived vip-manager env-file inventory extra-vars nodes watchdog entry via dcs host route',
+    'patroni show-config haproxy pgbouncer etcd keepalived vip-manager env-file inventory extra-vars nodes watchdog entry site via dcs host route',
   'The test cluster:': 'config set stack topology profile replication tls routes attach reuse-stacks keep setup',
   'Data and background load:': 'data extension locale background background-clients background-script wal-to-replay',
   'Versions:': 'running suite versions patroni-source',

@@ -11,7 +11,6 @@ export type ScenarioName =
   | 'archive-stall-timeout'
   | 'async-lag-limit'
   | 'async-loss'
-  | 'audit-answers'
   | 'backend-kill'
   | 'blue-green-upgrade'
   | 'bootstrap'

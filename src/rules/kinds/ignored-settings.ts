@@ -23,7 +23,6 @@ const SEVERITY_OF: Record<NonNullable<Ignored['harm']>, Severity> = {
 
 const REWRITE = 'remove each of these, or write it where and as Patroni reads it';
 const UPGRADE = 'upgrade Patroni to a release that reads the newer settings';
-const REWRITE_OTHERS = 'remove each of the others, or write it where and as Patroni reads it';
 
 export const ignoredSettings = fileRule('ignored-settings', (files, subject) => {
   const { dynamic, nodes } = files;
@@ -64,13 +63,8 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
     rulesOut: found.some(({ harm }) => harm === 'stops') ? 'rto' : undefined,
     fix: {
       edits: [
-        byHand(
-          found.every(({ since }) => since)
-            ? UPGRADE
-            : found.some(({ since }) => since)
-              ? `${UPGRADE}; ${REWRITE_OTHERS}`
-              : REWRITE,
-        ),
+        ...(found.some(({ since }) => since) ? [byHand(UPGRADE)] : []),
+        ...(found.some(({ since }) => !since) ? [byHand(REWRITE)] : []),
       ],
       preconditions: [requirement('You want the value, and have audited a copy of the files with it.')],
       cost: 'A value that never had an effect comes into force. A parameter of PostgreSQL may need a restart.',

@@ -95,12 +95,15 @@ const standbyInLeadersSite = rule('standby-in-leaders-site', ({ configuration })
   const cost = 'Each commit waits for a round trip to another site.';
   if (!losses.some((loss) => losesStandbys(loss, withCrossSite(configuration, 'prefer_remote'))))
     return { ...found, fix: preferRemote(cost) };
-  const first = isSince(version, SITES_SINCE) ? '' : `upgrade to Patroni ${SITES_SINCE}, `;
-  const remedy = `${first}give each node its \`site\`, let a node in another site be a synchronous standby that may lead, and set \`synchronous_cross_site: prefer_remote\``;
+  const edits = [
+    ...(isSince(version, SITES_SINCE) ? [] : [byHand('upgrade Patroni to 5.0 or later')]),
+    byHand('give each node its `site`, and let a node in each other site become the synchronous standby and the leader'),
+    setDynamic('synchronous_cross_site', 'prefer_remote'),
+  ];
   return {
     ...found,
     cause: found.cause ?? { of: 'dynamic', path: ['synchronous_mode'] },
-    fix: { edits: [byHand(remedy)], preconditions: [caveat('The link between the sites is fast and stable.')], cost },
+    fix: { edits, preconditions: [caveat('The link between the sites is fast and stable.')], cost },
   };
 });
 

@@ -85,7 +85,42 @@ const RESET_MARGIN: Steps<UserFiles> = {
   'set `safety_margin: 5` under watchdog on each node, and restart each Patroni in a paused cluster': setIn('db'),
 };
 
+const inSites = (...sites: string[]): Change => all(...sites.map((site, index) => above('scope:', `site: ${site}`, `db${index + 1}.yml`)));
+const place =
+  (site: Record<string, string[]>): Step<UserFiles> =>
+  (files) => ({ ...files, options: { ...files.options, site } });
+const NOT_STRICT = drop('synchronous_mode_strict');
+
 const OF_FILES: Row<UserFiles>[] = [
+  [
+    'ignored-settings',
+    vary({ change: dynamic('primary_race_backoff: 2') }, '4.1.6'),
+    { 'upgrade Patroni to a release that reads the newer settings': install({ patroni: '5.0.0' }) },
+  ],
+  [
+    'dcs-in-one-site',
+    place({ a: ['192.0.2.21', '192.0.2.22'], b: ['192.0.2.23'] })(plant(inSites('a', 'b', 'c')), {}),
+    {
+      'spread the members of the DCS over three sites, one member at a time, so that each site has fewer than half':
+        place({ a: ['192.0.2.21'], b: ['192.0.2.22'], c: ['192.0.2.23'] }),
+    },
+  ],
+  [
+    'standby-in-leaders-site',
+    place({ a: ['db1', 'db2'], b: ['db3'] })(vary({ change: NOT_STRICT }, '4.1.6'), {}),
+    {
+      'upgrade Patroni to 5.0 or later': install({ patroni: '5.0.0' }),
+      'give each node its `site`, and let a node in each other site become the synchronous standby and the leader': edit(inSites('a', 'a', 'b')),
+    },
+  ],
+  [
+    'proxies-in-one-site',
+    place({ a: ['haproxy'] })(plant(inSites('a', 'b', 'c')), {}),
+    {
+      'run HAProxy in a second site too, and give the applications both addresses': (files) =>
+        place({ a: ['proxy1'], b: ['proxy2'] })(edit(['haproxy-2.cfg', '', sampleText('haproxy.cfg')])(files, {}), {}),
+    },
+  ],
   [
     'two-clusters',
     vary(CASES['namespace-differs']),
@@ -232,7 +267,7 @@ const OF_FILES: Row<UserFiles>[] = [
   ],
   [
     'asynchronous',
-    vary({ change: above('data_dir', "parameters_primary:\n    synchronous_commit: 'off'") }, '4.2.0'),
+    vary({ change: above('data_dir', "parameters_primary:\n    synchronous_commit: 'off'") }, '5.0.0'),
     { 'set `synchronous_commit: on` in parameters_primary': edit(replace("commit: 'off'", 'commit: on')) },
   ],
   [
