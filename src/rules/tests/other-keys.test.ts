@@ -65,6 +65,8 @@ describe('a key that our tables lack', () => {
     'join_token: letmein',
     'joins_with: sample-secret-api',
     'joins_with: xK93jfLq02mZ',
+    'joins_with: hunter2',
+    'cluster_key: letmein',
     'fencing: { agent: ipmi, password: letmein }',
   ])('is withheld and asked about as %s', async (line) => {
     const { stack, asked } = await read(all(inDcs(line), atTop(line)), chosen('5.1.0'));

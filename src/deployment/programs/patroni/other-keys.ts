@@ -5,7 +5,7 @@ import { sectionOf, type Mapping } from '../../../cluster/components/patroni/val
 import { isKnownRelease, isSince, NEWEST_TESTED } from '../../../cluster/components/patroni/versions.js';
 import type { Reason, Section } from '../../../cluster/source/section.js';
 import { isMapping } from '../../../cluster/topology/pass-through-settings.js';
-import { isSecretName, isSuspect } from '../../../core/secrets/suspects.js';
+import { isSecretName } from '../../../core/secrets/places.js';
 import { isFamiliarKey } from './misplaced-settings.js';
 import type { Twin } from './parameters.js';
 
@@ -17,8 +17,11 @@ export const RELEASE_OPTION = '--running patroni=RELEASE';
 const WITHHELD = 'it may be an address, a path, a secret or a command';
 const NAMES_PLACE_OR_COMMAND =
   /(?:^|[_-])(?:hosts?|hostname|addr|address(?:es)?|url|uri|endpoints?|servers?|listen|dsn|conninfo|path|dir|directory|file|script|hook|cmd|exec|callback|program|user(?:name)?|login)$/i;
-/** A word of a fixed list such as `remote_only`, or a quantity such as `1.5GB`. */
-const WORD_OR_QUANTITY = /^(?:[A-Za-z][A-Za-z\d_-]{0,31}|-?\d{1,12}(?:\.\d+)? ?[A-Za-z]{0,3}|)$/;
+/** Wider than `isSecretName`: a key that is withheld by mistake costs only a question. */
+const MAY_NAME_SECRET = /pass|pw|secret|token|key|auth|cred|salt|vault|licen[cs]e/i;
+const QUANTITY = /^-?\d{1,12}(?:\.\d+)? ?(?:[kMGT]?B|[mu]?s|min|h|d)?$/;
+/** A part of a word from a fixed list, such as `remote_only` or `dc-2`, and unlike `hunter2`. */
+const PART_OF_WORD = /^(?:[A-Z]?[a-z]{0,15}|[A-Z]{1,8}|[A-Za-z]{0,4}\d{1,3})$/;
 
 /** Whether a value is sure enough to be neither an address, a path, a secret nor a command. */
 export function isPortable(key: string, value: unknown, { secrets = [] }: Pick<Twin, 'secrets'>): boolean {
@@ -29,7 +32,8 @@ export function isPortable(key: string, value: unknown, { secrets = [] }: Pick<T
   if (isMapping(value)) return Object.entries(value).every(([inner, one]) => isPortable(inner, one, { secrets }));
   if (typeof value !== 'string' && typeof value !== 'number') return false;
   const text = String(value);
-  return WORD_OR_QUANTITY.test(text) && !isSuspect(text) && !secrets.includes(text);
+  const isWord = !MAY_NAME_SECRET.test(key) && text.split(/[_-]/).every((part) => PART_OF_WORD.test(part));
+  return (isWord || QUANTITY.test(text)) && !secrets.includes(text);
 }
 
 /**
