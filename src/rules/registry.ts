@@ -1,6 +1,6 @@
 import { FROZEN_CONNECTIONS, KNOWN_BUGS } from '../cluster/components/known-bugs/table.js';
 import { onEveryPort } from './every-port.js';
-import { notListening, wrongAddress } from './kinds/addresses.js';
+import { announcesProxy, notListening, wrongAddress } from './kinds/addresses.js';
 import { archiveOnMember } from './kinds/archive-on-member.js';
 import { asynchronous, notStrict, syncCount } from './kinds/asynchronous.js';
 import { delayedCandidate, failoverLag } from './kinds/candidates.js';
@@ -52,6 +52,7 @@ import { deadReadPort, writesToReplicas } from './kinds/writes-to-replicas.js';
 import { promisesOf } from '../verdict/hazards/promises.js';
 import { reading, type Problem, type Subject, type Warning } from './rule.js';
 import { weighDoubts } from './doubts.js';
+import { singleProxy } from './kinds/single-proxy.js';
 
 const NODE_FILES = ['patroni'] as const;
 const CLIENT_PATH = ['patroni', 'haproxy', 'pgbouncer', 'keepalived', 'vip-manager'] as const;
@@ -98,13 +99,14 @@ export const PROBLEMS: readonly Problem[] = [
   reading(CLIENT_PATH, wayRule('pooler-fixed-node')),
   reading(CLIENT_PATH, wayRule('pooler-address')),
   reading(CLIENT_PATH, wayRule('virtual-ip')),
-  reading(CLIENT_PATH, wayRule('single-proxy')),
+  reading(CLIENT_PATH, singleProxy),
   ...UNIT_RULES,
   unfencedLeader,
   earlyWatchdog,
   lateWatchdog,
   ...DCS_RULES.map((problem) => reading(DCS_PATH, problem)),
   ...CONSUL_RULES,
+  announcesProxy,
   noFailsafe,
   failsafeRefused,
   restLoginsDiffer,

@@ -1,8 +1,7 @@
 import type { Edit } from '../../cluster/source/edit.js';
 import type { Situation, Warning } from '../../rules/rule.js';
-import { drillNamed } from '../drills/registry.js';
 
-const OF_DCS: readonly Situation[] = ['dcs-gone', 'dcs-member-gone', 'dcs-stalls', 'network-blip'];
+const OF_DCS: readonly Situation[] = ['dcs-gone', 'dcs-member-gone', 'dcs-stalls', 'network-blip', 'leader-demotes'];
 const OF_LEADER: readonly Situation[] = ['leader-gone', 'patroni-dies', 'postgres-dies', 'handover'];
 const OF_REJOIN: readonly Situation[] = ['each-node-leads', 'divergence'];
 
@@ -10,8 +9,8 @@ const OF_REJOIN: readonly Situation[] = ['each-node-leads', 'divergence'];
 const BEARINGS: readonly (readonly [setting: RegExp, when: readonly Situation[]])[] = [
   [/^(ttl|loop_wait|retry_timeout)$/, [...OF_LEADER, ...OF_DCS, 'standby-gone']],
   [/synchronous_/, [...OF_LEADER, 'standby-gone', 'network-blip', 'dcs-gone', 'each-node-leads']],
-  [/^(failsafe_mode|restapi\.allowlist)$/, [...OF_DCS, 'leader-silent']],
-  [/^(watchdog\.|unit device)/, [...OF_DCS, 'patroni-hangs', 'patroni-dies', 'leader-silent', 'each-node-leads']],
+  [/^(failsafe_mode|restapi\.allowlist)$/, [...OF_DCS, 'leader-cut']],
+  [/^(watchdog\.|unit device)/, [...OF_DCS, 'patroni-hangs', 'patroni-dies', 'leader-cut', 'each-node-leads']],
   [/^unit /, ['patroni-dies']],
   [/^primary_start_timeout$/, ['postgres-dies']],
   [/^maximum_lag_on_failover$/, [...OF_LEADER, 'each-node-leads']],
@@ -35,8 +34,7 @@ function nameOf(edit: Edit): string {
 }
 
 /** Whether a fix can change what a drill shows. A setting without a row bears on all drills. */
-export function bearsOn({ fix }: Warning, drill: string): boolean {
-  const { situations } = drillNamed(drill);
+export function bearsOn({ fix }: Warning, { situations }: { situations: readonly Situation[] }): boolean {
   return (fix?.edits ?? []).some(
     (edit) =>
       BEARINGS.find(([setting]) => setting.test(nameOf(edit)))?.[1].some((one) => situations.includes(one)) ?? true,

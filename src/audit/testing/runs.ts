@@ -10,7 +10,7 @@ import { isFault, singleSteps } from '../../scenario/file/steps.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { history, type HistoryBuilder } from '../../verdict/judge/testing/history.js';
-import { expectationsOn, prepareDrill } from '../twin/drill-job.js';
+import { prepareDrill, type Runnable } from '../twin/drill-job.js';
 import type { Ending, Endings } from '../findings/outcomes.js';
 import { drillTrials, type Plan, type Trial } from '../plan/plan.js';
 import type { Check, CheckVerdict } from '../../verdict/checks/result.js';
@@ -75,9 +75,9 @@ const PACE_MS = 100;
 const PROBE_MS = 800;
 
 function historyOf(scenario: Scenario, shown: Shown = {}): HistoryEvent[] {
-  const { leader, rejoin } = scenario.expect;
-  const { moves = leader === 'fails-over' || rejoin !== undefined || scenario.steps.some((step) => 'lead' in step) } =
-    shown;
+  const isReplaced =
+    scenario.expect.leader === 'changes' && !scenario.departures?.some(({ kind }) => kind === 'leader');
+  const { moves = isReplaced || scenario.steps.some((step) => 'lead' in step) } = shown;
   const { lost = 0, stale = 0, routedStale = 0, misrouted = 0, stall, staysOut, isDownForGood } = shown;
   const isPromoted = moves || shown.isDemoted === true || stale + routedStale > 0;
   const { downMs = isPromoted ? 10_000 : 0, healMs = downMs + (shown.untilHeal ? -1000 : 5000) } = shown;
@@ -163,7 +163,7 @@ function addSteps(
         },
       );
     }
-    const name = ['lead', 'surge', 'change'].find((key) => key in single.step);
+    const name = ['lead', 'surge', 'change', 'exec'].find((key) => key in single.step);
     if (name === undefined) continue;
     const base = {
       kind: 'step',
@@ -215,8 +215,15 @@ function ended(
     .events();
 }
 
+/** Drops the limits about which a made-up history says nothing, such as the means of a rejoin. */
+function simplify(scenario: Scenario): Scenario {
+  const { readOnly: _readOnly, readersLeave: _readersLeave, rejoin: _rejoin, ...kept } = scenario.expect;
+  const rejoin = kept.leader === 'changes' && { rejoin: 'eventually' as const };
+  return { ...scenario, expect: { ...kept, writeOutage: 'any', readOutage: 'any', timeline: 'any', ...rejoin } };
+}
+
 export function runOf(scenario: Scenario, shown: Shown = {}, events = historyOf(scenario, shown)): RunResult {
-  const result = judge(scenario, events);
+  const result = judge(simplify(scenario), events);
   const [record] = result.outages;
   if (record && shown.worstMs !== undefined)
     Object.assign(record, {
@@ -236,11 +243,20 @@ export function runOf(scenario: Scenario, shown: Shown = {}, events = historyOf(
 /** Most drills of a test are harmless, and judging them again would take most of its time. */
 const harmless = new Map<string, RunResult>();
 
-async function resultOf({ drill, stack, standard }: Trial, shown: Shown): Promise<RunResult> {
+const prepared = new WeakMap<Trial['input'], Map<string, Promise<Runnable>>>();
+
+function prepareOnce(trial: Trial): Promise<Runnable> {
+  const ofInput = prepared.getOrInsertComputed(trial.input, () => new Map());
+  const key = JSON.stringify([trial.key, trial.standard.objectives]);
+  return ofInput.getOrInsertComputed(key, () => prepareDrill(trial, { twinFile: 'stack.yaml' }));
+}
+
+async function resultOf(trial: Trial, shown: Shown): Promise<RunResult> {
   const isPlain = Object.keys(shown).length === 0;
-  const key = JSON.stringify([drill.steps, expectationsOn(drill, stack, standard, {})]);
+  const { scenario } = await prepareOnce(trial);
+  const key = JSON.stringify(scenario);
   const known = isPlain ? harmless.get(key) : undefined;
-  const result = known ?? runOf((await prepareDrill(drill, stack, standard, {})).scenario, shown);
+  const result = known ?? runOf(scenario, shown);
   if (isPlain) harmless.set(key, result);
   return result;
 }
@@ -261,7 +277,7 @@ export async function carryOut(job: Job, shown: Shown): Promise<JobOutcome> {
   const [events, directory] = [historyOf(job.scenario, shown), job.createDirectory?.(false)];
   const result = runOf(job.scenario, shown, events);
   if (directory) {
-    await writeScenario(directory, job.scenario);
+    await writeScenario(directory, simplify(job.scenario));
     await writeFile(directory.file('history.ndjson'), events.map((event) => `${JSON.stringify(event)}\n`).join(''));
     await writeFile(directory.file('run.json'), JSON.stringify(result));
   }

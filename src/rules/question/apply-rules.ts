@@ -3,6 +3,7 @@ import { Duration } from '../../core/duration.js';
 import { timeout } from '../../core/timeouts.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 import type { Input } from '../../deployment/input/input.js';
+import { tabulateCluster } from '../../deployment/input/tabulate-input.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
 import { findPart } from '../../scenario/faults/selectors.js';
 import { hitsSite } from '../../scenario/faults/target-schema.js';
@@ -12,7 +13,7 @@ import { listFaults } from '../../scenario/file/steps.js';
 import { hasSharedHosts } from '../../scenario/file/worst-case.js';
 import { readAcceptances } from '../weigh/acceptances.js';
 import { listUntestedParts } from '../weigh/untested.js';
-import { applySet } from './apply-set.js';
+import { applySet } from '../weigh/apply-set.js';
 import { describeTimers } from './describe-fix.js';
 import { listFileDoubts } from './list-doubts.js';
 import { listProxyRemarks } from './list-proxy-remarks.js';
@@ -24,6 +25,7 @@ import { formQuestion, type Question } from './question.js';
 import { findFailoverWaitMs } from './durations.js';
 import { listSettingLines } from './setting-lines.js';
 import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
+import { outlastRtoOnCluster } from './fit-failure.js';
 
 /**
  * Adds to a scenario what the rules know about the user's cluster: the warnings and doubts that concern its failure, and
@@ -33,7 +35,9 @@ import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
 export async function applyRules(scenario: Scenario, read: Partial<Input> = {}): Promise<void> {
   const formed = await askRules(scenario, read);
   const question = { ...formed, reachableRtoMs: await findReachableRtoMs(formed) };
+  const cluster = scenario.stack.project ? undefined : await tabulateCluster(question.input);
   scenario.filesSay = {
+    ...(cluster && { cluster }),
     warnings: listFileWarnings(question),
     doubts: listFileDoubts(question),
     settingLines: listSettingLines(question),
@@ -41,19 +45,24 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
     untested: [...(await listUnsaved(scenario, read.stack)), ...listUntested(question), ...listProxyRemarks(question)],
     accepted: listAccepted(question),
   };
+  if (scenario.stack.project) outlastRtoOnCluster(scenario, question.standard);
   // On a real cluster, each move would be one more switchover.
   if (scenario.isWorstCase && !scenario.stack.project) arrangeWorstCase(question);
 }
 
 /** Applies the rules to the scenario's cluster, with the user's answers. @throws as applyRules */
 export async function askRules(scenario: Scenario, read: Partial<Input>): Promise<Question> {
-  const ofFiles: Input = { ...read, stack: scenario.stack };
+  const ofFiles: Input = { ...read, stack: scenario.stack, ownStack: read.stack };
   const input = scenario.userOptions?.set ? applySet(ofFiles) : ofFiles;
-  const answersFile = read.answersFile ?? ANSWERS_FILE;
+  return formQuestion(scenario, await addAcceptances(input));
+}
+
+/** Adds what the user has accepted in the file of answers, unless a command has read that. @throws as applyRules */
+export async function addAcceptances(input: Input): Promise<Input> {
+  const answersFile = input.answersFile ?? ANSWERS_FILE;
   const acceptFile = !input.stack.project && existsSync(answersFile) ? [answersFile] : [];
   const parts = listUntestedParts(input).map(({ name }) => name);
-  const accepted = await readAcceptances({ acceptFile }, parts);
-  return formQuestion(scenario, { ...input, answersFile, accepted });
+  return { ...input, answersFile, accepted: input.accepted ?? (await readAcceptances({ acceptFile }, parts)) };
 }
 
 function arrangeWorstCase(question: Question): void {

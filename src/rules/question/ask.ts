@@ -1,11 +1,10 @@
-import { DRILL_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
+import { DRILL_OPTION } from '../../cluster/source/facts.js';
 import { shellQuoted } from '../../core/shell.js';
-import { CLIENT_PORT } from '../../deployment/programs/pgbouncer/on-route.js';
 import { POSTGRES_CONF } from '../../deployment/sources/folder/postgres-conf.js';
 import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
 import { findHiddenVariables, findOverruling, isLeftOut } from '../weigh/untested.js';
+import { formatAnyOf, formatList } from '../../deployment/describe.js';
 import { HOSTS_OF_SITES } from '../../deployment/sites.js';
-import { formatList } from '../../deployment/describe.js';
 import { ANSWERS_FILE, isAnswerable } from '../../deployment/input/answers.js';
 import type { Answer, OpenQuestion } from '../../scenario/file/files-say.js';
 import { sentence } from '../../core/words.js';
@@ -36,10 +35,13 @@ const STATE_LOGINS: Answer = {
 
 const MEASURE_WITHOUT = 'measure without it';
 
-/** The lines of one name that the twin treats alike. */
+/** The lines that the twin treats alike, and that one step settles. */
 interface Subject extends UntestedPart {
   /** "bind 127.0.0.1:5000 (haproxy.cfg:7)" */
   named: string;
+  /** The names with which the user accepts them all. */
+  names: string[];
+  files: string[];
   /** `why` without its first word, which only repeats the kind. */
   detail: string;
 }
@@ -52,17 +54,6 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
     text: `Do your applications run on HAProxy's own host? It listens only there: ${subject.named}.`,
     ifSo: accept(subject.name, "the applications run on HAProxy's host", question),
     ifNot: { text: 'Bind that port to an address that they can reach, and reload HAProxy.' },
-  }),
-  'node-count': (subject, question) => ({
-    text: 'Does your cluster have three Patroni nodes? Your files do not tell, and the result depends on it.',
-    ifSo: state('--nodes 3', question) ?? accept(subject.name, 'there are three nodes', question),
-    ifNot: state(NODES_OPTION, question) ?? { text: 'Give --config a folder with the file of each node.' },
-  }),
-  [CLIENT_PORT]: (subject, question) => ({
-    text: `Is it true that ${subject.detail}?`,
-    at: listPartLines([subject]),
-    ifSo: state('--entry haproxy', question),
-    ifNot: state('--entry pgbouncer', question),
   }),
   [POSTGRES_CONF]: (subject, question) => ({
     text: `Does a node run with ${subject.named}? The test cluster does not. \`SHOW\` tells what is in force.`,
@@ -92,21 +83,29 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
   }),
 };
 
-/** Returns one question for each name and reason among these parts. */
+/** Returns one question for each name and reason among these parts. Unread parts with one reason and step share theirs. */
 export function askAboutParts(parts: readonly UntestedPart[], question: Question): OpenQuestion[] {
-  return [...Map.groupBy(parts, ({ name, why }) => `${name} ${why}`).values()].flatMap((same) => {
+  const isShared = (part: UntestedPart): boolean =>
+    [askUnread, askUndeployed, askAboutDocument].includes(chooseAsk(part));
+  const keyOf = (part: UntestedPart): string =>
+    JSON.stringify([part.why, isShared(part) ? [part.option, part.changesSettings, !part.file] : part.name]);
+  return [...Map.groupBy(parts, keyOf).values()].flatMap((same) => {
     const [first] = same;
     if (!first) return [];
     const detail = first.why.replace(
       /^(assumed|left out|not read|not filled in|changed|added|kept, but in no drill): /,
       '',
     );
-    const subject = { ...first, named: nameParts(same), detail };
+    const byName = Map.groupBy(same, ({ name }) => name);
+    const files = [...new Set(same.flatMap(({ file }) => file ?? []))];
+    const named = formatAnyOf([...byName.values()].map(nameParts));
+    const subject = { ...first, named, names: [...byName.keys()], files, detail };
     return chooseAsk(first)(subject, question);
   });
 }
 
 function chooseAsk(part: UntestedPart): Ask {
+  if (part.guess === 'route') return askAboutDocument;
   if (part.kind === 'assumed' && part.file !== undefined) return askUndeployed;
   if (part.kind === 'assumed') return ASSUMPTIONS[part.name] ?? askAssumed;
   if (part.kind !== 'unread' || isLeftOut(part)) return askUntested;
@@ -153,14 +152,14 @@ function askUntested(subject: Subject, question: Question): OpenQuestion {
 }
 
 function askUnread(subject: Subject, question: Question): OpenQuestion {
-  const { name, named, detail, changesSettings } = subject;
-  const ifSo = supplyUnread(subject, question);
+  const { names, files, named, detail, changesSettings } = subject;
+  const ifSo = supplyUnread(subject, question, files);
   if (changesSettings)
     return { text: `Which settings does ${named} put in force? Your files do not show them: ${detail}.`, ifSo };
   return {
     text: `Does ${named} change a setting that matters in this failure? The test assumes that it does not. It was not read: ${detail}.`,
     ifSo,
-    ifNot: accept(name, 'it changes no setting that matters', question),
+    ifNot: accept(names, 'it changes no setting that matters', question),
   };
 }
 
@@ -168,8 +167,16 @@ function askUnread(subject: Subject, question: Question): OpenQuestion {
 function askUndeployed(subject: Subject, question: Question): OpenQuestion {
   return {
     text: `Do applications connect through a program that runs with ${subject.named}? Your project does not deploy it.`,
-    ifSo: supplyUnread(subject, question),
-    ifNot: accept(subject.name, 'no application connects that way', question),
+    ifSo: supplyUnread(subject, question, subject.files),
+    ifNot: accept(subject.names, 'no application connects that way', question),
+  };
+}
+
+function askAboutDocument({ names, named, option }: Subject, question: Question): OpenQuestion {
+  return {
+    text: `Do applications connect through a proxy that ${named} describes? The test cluster has none.`,
+    ifSo: state(option, question) ?? readCluster(option),
+    ifNot: accept(names, 'no application connects that way', question),
   };
 }
 
@@ -182,11 +189,11 @@ function askForPatroni(subject: Subject, question: Question): OpenQuestion {
 }
 
 /** The step after which an unread part is read. */
-function supplyUnread({ file, option }: UntestedPart, question: Question): Answer {
+function supplyUnread({ file, option }: UntestedPart, question: Question, files = [file ?? '']): Answer {
   if (file === undefined || !question.input.imported) return state(option, question) ?? readCluster(option);
   return {
     text: 'If your hosts have another version of it, put that in its place. Otherwise add this to your command:',
-    line: `--config ${shellQuoted(file)}`,
+    line: files.map((one) => `--config ${shellQuoted(one)}`).join(' '),
   };
 }
 
@@ -209,17 +216,22 @@ export function askForDynamicConfig(question: Question): OpenQuestion {
 
 /** Asks for the assumption on which a warning rests. */
 export function askAboutAssumption(warning: Warning, question: Question): OpenQuestion {
-  const { about, text, restsOn } = warning;
+  const { about, text, restsOn, actedOut } = warning;
   const { subject = '', assumed = '', option = '' } = restsOn ?? {};
   const [, accepted] = /^--accept (.*)=/.exec(option) ?? [];
   const unread = findOverruling(question.input, warning);
-  const denial = accepted === about ? accept(about, 'the assumption is not true', question) : state(option, question);
+  const denial =
+    accepted === about
+      ? accept(about, actedOut?.denial ?? 'the assumption is not true', question)
+      : state(option, question);
   const hasHiddenVariables = !unread && findHiddenVariables(question.input, warning) !== undefined;
   const isOfProject = question.input.imported?.source.launches.some(({ compose }) => compose);
   const stateVariables = blamesAccount(warning) ? STATE_LOGINS : STATE_VARIABLES;
   const showFiles = hasHiddenVariables && isOfProject ? stateVariables : readCluster(option);
   return {
-    text: `If ${subject} is as assumed (${assumed}), is this true of your cluster? ${sentence(text, ['pg_hba'])}`,
+    text:
+      actedOut?.question ??
+      `If ${subject} is as assumed (${assumed}), is this true of your cluster? ${sentence(text, ['pg_hba'])}`,
     at: listBlamedLines(warning, question),
     fix: describeFix(warning, question),
     ifNot:
@@ -248,8 +260,10 @@ export function askAboutForecast(warning: Warning, question: Question): OpenQues
 }
 
 /** The reason is the answer itself, so the line can be copied as it is. */
-function accept(name: string, reason: string, { input }: Question): Answer {
-  return { text: `Add this line to ${input.answersFile ?? ANSWERS_FILE}:`, line: `${name}: ${reason}` };
+function accept(names: string | readonly string[], reason: string, { input }: Question): Answer {
+  const lines = [names].flat().map((name) => `${name}: ${reason}`);
+  const what = lines.length > 1 ? 'these lines' : 'this line';
+  return { text: `Add ${what} to ${input.answersFile ?? ANSWERS_FILE}:`, line: lines.join('\n') };
 }
 
 /** The step that tells us a fact; undefined if no line can. Capitals in `option` stand for the true value. */

@@ -1,7 +1,8 @@
 import type { NextStep } from '../../cluster/source/origin.js';
 import type { Change, ClusterPart } from '../../cluster/topology/changes.js';
+import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
 import type { Configuration, Promises } from '../../verdict/hazards/promises.js';
-import type { Objectives, Warning } from '../rule.js';
+import type { Objectives } from '../rule.js';
 
 export type ObjectiveName = 'rto' | 'rpo' | 'one-primary' | 'integrity';
 
@@ -12,6 +13,12 @@ export interface Alternatives {
   objective: ObjectiveName;
   /** Undefined where all values have the same result. */
   text: string | undefined;
+  /** Of a guess in the table of the cluster: what the files do not tell. */
+  subject?: string | undefined;
+  /** Of such a guess: the routes with each of its values. */
+  routes?: readonly Pick<ClusterTable, 'writes' | 'reads'>[];
+  /** Of such a guess: how much longer another value makes the outage of a dead leader. */
+  longer?: { ms: number; text: string } | undefined;
 }
 
 /** A part of the user's cluster that the twin lacks, or has one of ours for. */
@@ -20,6 +27,8 @@ export interface Untested extends NextStep {
   kind: Change['kind'];
   /** The objectives for which all possible values of its unknown have the same result. Only drills need that value. */
   agreed?: readonly ObjectiveName[];
+  /** It is a guess in the table of the cluster, so the rules know all that another value changes. */
+  isGuess?: boolean;
   /** The names with which the user may accept it. Absent if it visibly changes a setting. */
   acceptable?: readonly string[] | undefined;
   /** In sentences. */
@@ -37,15 +46,14 @@ export interface Standard {
   untested?: readonly Untested[];
   /** Only of a twin: the objectives whose result depends on an unknown with few values. */
   alternatives?: readonly Alternatives[];
-  /** Only of a twin: a harm decides nothing if the warning that explains it rests on an assumption. */
-  warnings?: readonly Warning[];
-  /** Why the twin runs without the user's virtual IP. */
-  whyNoAddress?: string | undefined;
 }
 
 /** A difference between the cluster and its twin that leaves objectives undecided, unless the user accepts it. */
 export interface UntestedPart
-  extends NextStep, Pick<Untested, 'kind'>, Pick<Change, 'overrules' | 'changesSettings' | 'otherRoute' | 'file'> {
+  extends
+    NextStep,
+    Pick<Untested, 'kind'>,
+    Pick<Change, 'overrules' | 'changesSettings' | 'otherRoute' | 'file' | 'guess' | 'onlyAdds'> {
   /** Its name for `--accept`. Several lines can share one. */
   name: string;
   at: string;

@@ -46,7 +46,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     ? { free: await confirmPassThrough(cluster, targets.direct, settings.passThrough) }
     : {};
   const inForce = { kind: 'config', id: 0, ...stamp(run, 'patroni-rest'), ...found, ...free } as const;
-  const config = chooseTimeouts(inForce, scenario.load, targets);
+  const config = chooseTimeouts(inForce, scenario.load, targets, cluster.way?.virtualIps);
   record(config);
   await recordBootstrap(cluster, targets.direct, run.clock, record);
   const logsDir = run.directory.file('logs');
@@ -99,12 +99,12 @@ function awaitLoadBaseline(run: RunState): Promise<void> {
   // The caller times its fault against its own code. The judge notes a thin baseline.
   if (run.options.scenario.testExpects) return Promise.resolve();
   const { recorder, view, clock, signal } = run;
-  const { load, isDrill = false } = run.options.scenario;
+  const { load, isBuiltIn = false } = run.options.scenario;
   return awaitBaseline({
     events: recorder.events,
     leader: view.leader,
     writesPerSecond: load.writesPerSecond,
-    isDrill,
+    isBuiltIn,
     now: () => clock.now(),
     signal,
   });

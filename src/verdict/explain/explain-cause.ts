@@ -63,8 +63,8 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
     );
     const observed = [...sentences, ...proven.map(({ id }) => `That is the known bug ${id}.`)].join(' ');
     const explanation = [...errors, ...describeShown(shown), observed].filter(Boolean).join(' ');
-    // An audit has the fixes of its rules, and a known bug has its own remedy.
-    const hasRemedy = remedies.length > 0 && !isLeftToAudit(check, analysis) && proven.length === 0;
+    // A known bug has its own remedy.
+    const hasRemedy = remedies.length > 0 && proven.length === 0;
     return {
       check: check.name,
       finding: sentence(check.reason ?? check.name, analysis.facts.patroniNodes),
@@ -93,12 +93,6 @@ function describeShown({ timeSpent, state }: Shown = {}): string[] {
   ];
 }
 
-/** No fix of a rule brings back a member of the user's own cluster that a drill has left out. */
-function isLeftToAudit({ name }: Check, { scenario }: Analysis): boolean {
-  const isRepair = scenario.stack.project !== undefined && name === 'rejoin';
-  return scenario.isDrill === true && !isRepair;
-}
-
 /**
  * Names the user's lines for each cause that a rule knows. Its fix takes the place of our general remedy. Any other
  * mistake that would fail the next run follows, so that one round of fixes is enough.
@@ -111,6 +105,8 @@ function addMistakes(causes: readonly Cause[], failed: readonly Check[], analysi
     named.add(mistake);
     const explanation = [cause.explanation, describeMistake(mistake)].filter(Boolean).join(' ');
     const parts = splitMistake(mistake, analysis.scenario);
+    // No fix of a rule brings back a member of the user's own cluster.
+    if (analysis.scenario.stack.project && cause.check === 'rejoin') return { ...cause, explanation };
     return { ...cause, ...(cause.check !== 'configuration' && { explanation }), remedy: mistake.remedy, ...parts };
   };
   const first = causes.map((cause) => {

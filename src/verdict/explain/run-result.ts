@@ -7,6 +7,7 @@ import type { SitePromotion } from '../measure/failover/sites.js';
 import type { DataResult } from '../measure/rejoin/data.js';
 import type { StepSummary } from '../measure/events/step-summaries.js';
 import type { ClientOutcome } from '../measure/routes/clients.js';
+import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
 import type { NoCluster } from '../../history/no-cluster.js';
 import type { BugOfRun } from './known-bugs.js';
 import type { RestartNote } from '../measure/cluster/restarts.js';
@@ -15,7 +16,6 @@ import type { Holding } from '../measure/routes/two-holders.js';
 import type { NodeError } from '../measure/rejoin/node-errors.js';
 import type { Decisions } from './decisions/decisions.js';
 import type { Cause } from './explain-cause.js';
-import type { DrillSummary } from './drill-summary.js';
 import type { HungPool } from '../measure/outage/hung-sessions.js';
 import type { Unanswered } from '../measure/outage/unanswered.js';
 import type { Difference } from '../../history/cluster-state.js';
@@ -79,6 +79,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   isApplicationTest?: true;
   /** Present where the configuration of a twin formed no cluster. */
   noCluster?: NoCluster;
+  /** The hosts and routes that were made of the user's files. */
+  understood?: ClusterTable;
   ignoredLines?: RunStart['ignoredLines'];
   startedAt: string;
   durationMs: number;
@@ -188,8 +190,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   };
   misroutes: { writeSessionsOnReplica: number; readSessionsOnPrimary: number };
   rejoin: Rejoin;
-  /** Only for a drill. */
-  drill?: DrillSummary;
+  /** Why the run did not come to its end, with the code of that error; absent if it did. */
+  aborted?: { cause: string; code: string };
   checks: Check[];
   /** The events behind the counts above. Absent in older runs. */
   evidence?: CountEvidence;

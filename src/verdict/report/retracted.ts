@@ -76,7 +76,8 @@ function describeRetractedRun(result: RunResult): string | undefined {
     isStrict: settings?.['synchronous_mode_strict'] === 'on',
     hasService: result.clients?.some(({ service }) => service) === true,
     hasFunction: result.clients?.some(({ isFunction }) => isFunction) === true,
-    isOfDrill: result.drill !== undefined,
+    // Drills had a tag of their own until they became the scenarios of the list.
+    isOfDrill: (result.tags as RunResult['tags'] | undefined)?.includes('audit') === true,
     hasSeveralRoutes: (result.routes?.length ?? 0) > 1,
     hasSeveralFailovers: result.failovers.length > 1,
   });
