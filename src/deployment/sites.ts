@@ -9,31 +9,31 @@ import type { Loading } from './load.js';
 /** The name of the assumption about the hosts that are in no known site. */
 export const HOSTS_OF_SITES = 'sites';
 
-type Placing = Pick<Loading, 'source' | 'hosts' | 'findings' | 'nodes'>;
+/** The code of the error for a stated site that does not fit the cluster's hosts. */
+export const SITES_CONTRADICTED = 'SITES_CONTRADICTED';
+
+type Placing = Pick<Loading, 'source' | 'hosts' | 'findings' | 'nodes' | 'statedHosts'>;
 
 /**
  * Adds to the layout the sites that the user has stated, and notes the hosts whose site is still unknown.
- * @throws UsageError `SITE_UNKNOWN_HOST` or `SITE_TWICE`
+ * @throws UsageError `SITES_CONTRADICTED`
  */
 export function placeInSites(deployment: Deployment, placing: Placing): void {
   const { layout } = deployment.patroni;
   for (const [site, words] of Object.entries(placing.source.sites ?? {}))
-    for (const word of words)
-      for (const { id } of findHosts(word, deployment, placing)) {
-        const known = findSite(listSites(layout), id);
-        if (known !== undefined && known !== site)
-          throw new UsageError(
-            `--site ${site}: expected a host that is in no other site, got ${word}, which is in ${known}`,
-            {
-              code: 'SITE_TWICE',
-            },
-          );
-        if (known === undefined) layout.sites = { ...layout.sites, [site]: [...(layout.sites?.[site] ?? []), id] };
-      }
+    for (const word of words) {
+      const { id } = findHost(word, deployment, placing);
+      const known = findSite(listSites(layout), id);
+      if (known === undefined) layout.sites = { ...layout.sites, [site]: [...(layout.sites?.[site] ?? []), id] };
+      else if (known !== site)
+        throw new UsageError(`--site ${site}: expected a host that is in no other site, got ${word}, which is in ${known}`, {
+          code: SITES_CONTRADICTED,
+        });
+    }
   const sites = listSites(layout);
   const unplaced = deployment.hosts.filter(({ id }) => findSite(sites, id) === undefined);
   if (!spansSites(sites) || unplaced.length === 0) return;
-  const names = formatList(unplaced.map((host) => nameHost(host, deployment, placing)));
+  const names = formatList(unplaced.map((host) => nameHost(host, placing)));
   placing.findings.assume(`the site of ${names}`, `none of ${formatList([...sites.keys()])}`, {
     kind: 'assumed',
     affects: 'sites',
@@ -42,25 +42,21 @@ export function placeInSites(deployment: Deployment, placing: Placing): void {
   });
 }
 
-/** A word is a host's address or name, or the name of a program that runs on hosts without a node. */
-function findHosts(word: string, deployment: Deployment, placing: Placing): Host[] {
-  const { hosts } = placing;
-  const id = hosts.at(word) ?? word;
-  const finders: ((host: Host) => boolean)[] = [
-    ({ programs }) => programs.some(({ host }) => host === id),
-    (host) => nameHost(host, deployment, placing) === word,
-    ({ programs }) => programs.some(({ host }) => host === hosts.namedByPath(`${word}/`)),
-  ];
-  const found = finders.map((isMeant) => deployment.hosts.filter(isMeant)).find(({ length }) => length > 0);
+/** A word is a host's address, its name in the table of the cluster, or a program that runs on only one host. */
+function findHost(word: string, deployment: Deployment, placing: Placing): Host {
+  const { hosts } = deployment;
+  const id = placing.hosts.at(word) ?? word;
+  const running = hosts.filter(({ programs }) => programs.some(({ program }) => program === word));
+  const found =
+    hosts.find((host) => nameHost(host, placing) === word) ??
+    hosts.find(({ programs }) => programs.some(({ host }) => host === id)) ??
+    (running.length === 1 ? running[0] : undefined);
   if (found) return found;
-  const known = oneOf(deployment.hosts.map((host) => nameHost(host, deployment, placing)));
-  throw new UsageError(`--site: expected a host of the cluster (${known}), got ${word}`, { code: 'SITE_UNKNOWN_HOST' });
+  const known = oneOf(hosts.map((host) => nameHost(host, placing)));
+  throw new UsageError(`--site: expected a host of the cluster (${known}), got ${word}`, { code: SITES_CONTRADICTED });
 }
 
-function nameHost({ id, programs }: Host, deployment: Deployment, { nodes: { network } }: Placing): string {
-  const program = programs[0]?.program ?? id;
-  const isOnlyOne =
-    deployment.hosts.filter((host) => host.programs.some((one) => one.program === program)).length === 1;
-  const name = network.machines.find(({ node }) => node === id)?.name ?? network.standIns.names[id];
-  return name ?? (isOnlyOne ? program : id);
+function nameHost({ id }: Host, { hosts, statedHosts, nodes: { network } }: Placing): string {
+  const member = network.machines.find(({ node }) => node === id)?.name;
+  return statedHosts?.names.get(id) ?? member ?? network.standIns.names[id] ?? hosts.listLabels().get(id) ?? id;
 }

@@ -19,6 +19,7 @@ const hostSchema = z.strictObject({
   name: z.string(),
   isGuess,
   address: z.strictObject({ value: z.string(), isGuess }).optional().describe('Only where the files leave it open.'),
+  site: z.string().optional().describe('Absent where the cluster has no sites, or nothing tells that of this host.'),
   programs: z.array(
     z.strictObject({
       program: z.string(),
@@ -54,10 +55,11 @@ export function nameProgram(program: string): string {
 /** Returns a label and a text for each host and route. A guess ends in `?`. */
 export function listTableRows({ hosts, writes, reads }: ClusterTable): [string, string][] {
   const mark = (text: string, guessed: boolean | undefined): string => (guessed ? `${text}?` : text);
-  const formatHost = ({ address, programs }: TableHost): string =>
+  const hasSites = hosts.some(({ site }) => site !== undefined);
+  const formatHost = ({ address, site, programs }: TableHost): string =>
     programs
       .map((one) => mark(nameProgram(one.program) + (one.member === undefined ? '' : ` (${one.member})`), one.isGuess))
-      .join(', ') + (address ? `; own address ${mark(address.value, address.isGuess)}` : '');
+      .join(', ') + (address ? `; own address ${mark(address.value, address.isGuess)}` : '') + (hasSites ? `; ${site === undefined ? 'in no site?' : `site ${site}`}` : '');
   const formatRoute = ({ hops, to, ...route }: TableRoute): string => {
     const steps = hops.map(({ program, port }) => nameProgram(program) + (port === undefined ? '' : ` :${port}`));
     const [first = 'a list of all nodes', ...others] = steps;

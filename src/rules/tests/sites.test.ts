@@ -2,6 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { listTableRows } from '../../cluster/topology/cluster-table.js';
+import { tabulateCluster } from '../../deployment/input/tabulate-input.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
 import { readConfig } from '../../deployment/input/read-config.js';
 import { nodesHit } from '../../scenario/faults/whole-host.js';
@@ -109,6 +111,12 @@ describe('the hosts of a site', () => {
     expect(await listAsked('leader-site-loss', { sites: 'east west north' })).toEqual([]);
   });
 
+  it('stand in the table of the cluster, where an unknown one is marked', async () => {
+    const input = await read({ sites: 'east east west', answers: '--site west: 192.0.2.23\n' });
+    const rows = listTableRows(await tabulateCluster(input)).slice(0, 6);
+    expect(rows.map(([, text]) => text.replace(/.*; /, ''))).toEqual(['site east', 'site east', 'site west', 'in no site?', 'in no site?', 'site west']);
+  });
+
   it('die with it', async () => {
     const answers = ETCD.replace('192.0.2.22', '[192.0.2.22, haproxy]');
     const topology = await topologyOf((await read({ sites: 'east west west', hasProxy: true, answers })).stack);
@@ -125,8 +133,8 @@ describe('the hosts of a site', () => {
   });
 
   it.for([
-    ['--site east: 192.0.2.99\n', 'SITE_UNKNOWN_HOST'],
-    ['--site west: db1\n', 'SITE_TWICE'],
+    ['--site east: 192.0.2.99\n', 'SITES_CONTRADICTED'],
+    ['--site west: db1\n', 'SITES_CONTRADICTED'],
     ['--site NAME: [HOSTS]\n', 'ACCEPT'],
   ])('are refused as %j', async ([answers, code]) => {
     await expect(read({ sites: 'east west north', answers })).rejects.toMatchObject({ code });

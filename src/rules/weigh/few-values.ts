@@ -19,6 +19,7 @@ import { GUESSES, type Unknown } from '../../deployment/sources/table/alternativ
 import { CONTRADICTED } from '../../deployment/sources/table/check-stated.js';
 import { tabulateImport } from '../../deployment/sources/table/tabulate.js';
 import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
+import { SITES_CONTRADICTED } from '../../deployment/sites.js';
 import { applySet } from './apply-set.js';
 import { formatAnyOf, formatList } from '../../deployment/describe.js';
 
@@ -161,7 +162,7 @@ async function judgeEach({ option, listValues }: Unknown, input: Input, objectiv
       });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      if (error.code !== 'NODE_COUNT' && error.code !== CONTRADICTED) return [];
+      if (!['NODE_COUNT', CONTRADICTED, SITES_CONTRADICTED].includes(error.code)) return [];
     }
   }
   return outcomes;

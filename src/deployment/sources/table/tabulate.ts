@@ -5,6 +5,7 @@ import { LOOPBACK } from '../../../cluster/source/addresses.js';
 import type { Change, GuessSubject } from '../../../cluster/topology/changes.js';
 import type { ClusterTable, RouteHop, TableHost, TableRoute } from '../../../cluster/topology/cluster-table.js';
 import { listProgramsOnMachine } from '../../../cluster/topology/layout.js';
+import { findSite, listSites } from '../../../cluster/topology/layout-sites.js';
 import type { Topology } from '../../../cluster/topology/topology.js';
 import type { Deployment, Host } from '../../deployment.js';
 import { findInventoryAddress } from '../../programs/patroni/layout/coverage.js';
@@ -67,7 +68,8 @@ function tabulateHost(placed: Host['programs'], understood: Understood): TableHo
   const guessed = machine && hasGuess(understood, 'addresses') && findInventoryAddress(machine);
   const address = stated === undefined ? guessed && { value: guessed, isGuess: true as const } : { value: stated };
   const isGuess = programs.every((one) => one.isGuess) && (known === undefined || !ids[0]?.startsWith('dcs'));
-  return { name, ...(isGuess && { isGuess }), ...(address && { address }), programs };
+  const site = findSite(listSites(understood.deployment.patroni.layout), ids[0]);
+  return { name, ...(isGuess && { isGuess }), ...(address && { address }), ...(site !== undefined && { site }), programs };
 }
 
 /** Undefined where neither a file nor an answer has a name or an address for it. */
