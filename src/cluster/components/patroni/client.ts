@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isSince } from './versions.js';
 import { readDynamicConfig, type DynamicConfig } from './dynamic-config.js';
 import { readTags } from './tags.js';
 import { endpointOf, type StackNode } from '../cluster.js';
@@ -171,6 +172,8 @@ export function isStreaming(
   if (status.role !== 'replica' && status.role !== 'standby_leader') return false;
   if (followsArchive(status)) return true;
   if (status.replication_state !== undefined) return status.replication_state === 'streaming';
+  // The sender for a replica whose host has died says `streaming` until wal_sender_timeout.
+  if (status.state !== 'running' || isSince(status.patroni.version, '3.0.4')) return false;
   const connections = senders.flatMap((sender) => sender?.replication ?? []);
   return connections.some(({ application_name, state }) => application_name === name && state === 'streaming');
 }

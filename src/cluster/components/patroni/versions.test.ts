@@ -34,6 +34,12 @@ describe('a replica of a Patroni before 3.0.4', () => {
     expect(isStreaming('patroni2', replica, null)).toBe(false);
   });
 
+  it('does not stream by a sender that has outlived its host', () => {
+    expect(isStreaming('patroni2', { ...replica, state: 'stopped' }, leader('streaming'))).toBe(false);
+    const later = { ...replica, patroni: { ...patroni, version: '4.0.7' } };
+    expect(isStreaming('patroni2', later, leader('streaming'))).toBe(false);
+  });
+
   it('is believed itself since then', () => {
     const own = { ...replica, replication_state: 'in archive recovery' };
     expect(isStreaming('patroni2', own, leader('streaming'))).toBe(false);
