@@ -36,6 +36,8 @@ export function summarizeConfig(
     return draw('This run does not consider some of your configuration:', listRow('lines', differences), width);
   const isShown = (one: Change): boolean =>
     one.guess === undefined &&
+    // The table marks the hosts whose site is not known.
+    one.affects !== 'sites' &&
     (!isHarmless(one) || one.kind === 'equivalent' || (one.kind === 'unused' && LINE.test(one.at)));
   const shown = differences.filter((one) => one.runsAs === undefined && isShown(one));
   const rows: Row[] = [

@@ -260,6 +260,7 @@ function inPlaceOf(
   const isUsed = (key: string) =>
     key in data ||
     ['routes', 'firstLeader', 'fresh', 'profile'].includes(key) ||
+    (key === 'layout' && others.layout?.sites !== undefined) ||
     (key === 'topology' && topology === own.topology);
   const decides = own.project ? 'cluster' : 'configuration';
   const written = Object.entries(maskScenario({ stack: source.get(['stack']) ?? {} }).stack).filter(
