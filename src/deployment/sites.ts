@@ -26,9 +26,12 @@ export function placeInSites(deployment: Deployment, placing: Placing): void {
       const known = findSite(listSites(layout), id);
       if (known === undefined) layout.sites = { ...layout.sites, [site]: [...(layout.sites?.[site] ?? []), id] };
       else if (known !== site)
-        throw new UsageError(`--site ${site}: expected a host that is in no other site, got ${word}, which is in ${known}`, {
-          code: SITES_CONTRADICTED,
-        });
+        throw new UsageError(
+          `--site ${site}: expected a host that is in no other site, got ${word}, which is in ${known}`,
+          {
+            code: SITES_CONTRADICTED,
+          },
+        );
     }
   const sites = listSites(layout);
   const unplaced = deployment.hosts.filter(({ id }) => findSite(sites, id) === undefined);

@@ -59,7 +59,9 @@ export function listTableRows({ hosts, writes, reads }: ClusterTable): [string, 
   const formatHost = ({ address, site, programs }: TableHost): string =>
     programs
       .map((one) => mark(nameProgram(one.program) + (one.member === undefined ? '' : ` (${one.member})`), one.isGuess))
-      .join(', ') + (address ? `; own address ${mark(address.value, address.isGuess)}` : '') + (hasSites ? `; ${site === undefined ? 'in no site?' : `site ${site}`}` : '');
+      .join(', ') +
+    (address ? `; own address ${mark(address.value, address.isGuess)}` : '') +
+    (hasSites ? `; ${site === undefined ? 'in no site?' : `site ${site}`}` : '');
   const formatRoute = ({ hops, to, ...route }: TableRoute): string => {
     const steps = hops.map(({ program, port }) => nameProgram(program) + (port === undefined ? '' : ` :${port}`));
     const [first = 'a list of all nodes', ...others] = steps;

@@ -97,7 +97,9 @@ const standbyInLeadersSite = rule('standby-in-leaders-site', ({ configuration })
     return { ...found, fix: preferRemote(cost) };
   const edits = [
     ...(isSince(version, SITES_SINCE) ? [] : [byHand('upgrade Patroni to 5.0 or later')]),
-    byHand('give each node its `site`, and let a node in each other site become the synchronous standby and the leader'),
+    byHand(
+      'give each node its `site`, and let a node in each other site become the synchronous standby and the leader',
+    ),
     setDynamic('synchronous_cross_site', 'prefer_remote'),
   ];
   return {

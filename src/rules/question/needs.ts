@@ -39,7 +39,10 @@ const NEEDS: Readonly<Record<Need, { what: string; isMet: (standard: Standard) =
     isMet: ({ configuration, promises }) =>
       configuration.proxy !== undefined && (promises.readLagBytes ?? Infinity) <= MOST_LAG_BYTES,
   },
-  sites: { what: 'nodes in several sites', isMet: ({ configuration: { sites } }) => !!sites && spansSites(sites.programs) },
+  sites: {
+    what: 'nodes in several sites',
+    isMet: ({ configuration: { sites } }) => !!sites && spansSites(sites.programs),
+  },
   'logical-slot': { what: 'a logical slot', isMet: ({ configuration }) => configuration.consumerSlot !== undefined },
 };
 

@@ -85,7 +85,8 @@ const RESET_MARGIN: Steps<UserFiles> = {
   'set `safety_margin: 5` under watchdog on each node, and restart each Patroni in a paused cluster': setIn('db'),
 };
 
-const inSites = (...sites: string[]): Change => all(...sites.map((site, index) => above('scope:', `site: ${site}`, `db${index + 1}.yml`)));
+const inSites = (...sites: string[]): Change =>
+  all(...sites.map((site, index) => above('scope:', `site: ${site}`, `db${index + 1}.yml`)));
 const place =
   (site: Record<string, string[]>): Step<UserFiles> =>
   (files) => ({ ...files, options: { ...files.options, site } });
@@ -110,7 +111,8 @@ const OF_FILES: Row<UserFiles>[] = [
     place({ a: ['db1', 'db2'], b: ['db3'] })(vary({ change: NOT_STRICT }, '4.1.6'), {}),
     {
       'upgrade Patroni to 5.0 or later': install({ patroni: '5.0.0' }),
-      'give each node its `site`, and let a node in each other site become the synchronous standby and the leader': edit(inSites('a', 'a', 'b')),
+      'give each node its `site`, and let a node in each other site become the synchronous standby and the leader':
+        edit(inSites('a', 'a', 'b')),
     },
   ],
   [

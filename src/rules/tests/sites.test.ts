@@ -54,25 +54,66 @@ const listRulings = async (name: string, input: Awaited<ReturnType<typeof read>>
   (await ask(name, input)).filesSay?.warnings.filter(({ rulesOut }) => rulesOut === 'rto') ?? [];
 
 describe('the forecast', () => {
-  const [CROSS, LEFT, LOCAL, DCS] = ['cross-site-no-standby', 'strict-one-site-left', 'standby-in-leaders-site', 'dcs-in-one-site'];
+  const [CROSS, LEFT, LOCAL, DCS] = [
+    'cross-site-no-standby',
+    'strict-one-site-left',
+    'standby-in-leaders-site',
+    'dcs-in-one-site',
+  ];
   const cross = (mode: string) => `synchronous_cross_site: ${mode}`;
   const TWO_IN_EAST = '--site east: [192.0.2.21, 192.0.2.22]\n--site west: 192.0.2.23\n';
 
   // The rules that rule the RTO out in each of FAILURES.
   it.for<[string, Variation, string[]]>([
     ['three sites', { sites: 'east west north', dynamic: [...STRICT, cross('remote_only')] }, ['', '', '', '']],
-    ['one remote node', { sites: 'east east west', dynamic: [...STRICT, cross('remote_only')] }, [CROSS, CROSS, `${CROSS} ${LEFT}`, `${CROSS} ${LEFT}`]],
-    ['two and two', { sites: 'east east west west', dynamic: [...STRICT, cross('remote_only')] }, ['', '', CROSS, CROSS]],
-    ['two and two that prefer', { sites: 'east east west west', dynamic: [...STRICT, cross('prefer_remote')] }, ['', '', '', '']],
-    ['two and two in balance', { sites: 'east east west west', dynamic: [...STRICT, cross('balanced')] }, ['', '', '', '']],
-    ['local standbys', { sites: 'east east west west', dynamic: [...STRICT, cross('local_only')] }, [CROSS, CROSS, LOCAL, '']],
+    [
+      'one remote node',
+      { sites: 'east east west', dynamic: [...STRICT, cross('remote_only')] },
+      [CROSS, CROSS, `${CROSS} ${LEFT}`, `${CROSS} ${LEFT}`],
+    ],
+    [
+      'two and two',
+      { sites: 'east east west west', dynamic: [...STRICT, cross('remote_only')] },
+      ['', '', CROSS, CROSS],
+    ],
+    [
+      'two and two that prefer',
+      { sites: 'east east west west', dynamic: [...STRICT, cross('prefer_remote')] },
+      ['', '', '', ''],
+    ],
+    [
+      'two and two in balance',
+      { sites: 'east east west west', dynamic: [...STRICT, cross('balanced')] },
+      ['', '', '', ''],
+    ],
+    [
+      'local standbys',
+      { sites: 'east east west west', dynamic: [...STRICT, cross('local_only')] },
+      [CROSS, CROSS, LOCAL, ''],
+    ],
     ['any standby', { sites: 'east east west', dynamic: ['synchronous_mode: true'] }, ['', '', LOCAL, '']],
-    ['two standbys of two', { sites: 'east east west', dynamic: ['synchronous_mode: true', 'synchronous_node_count: 2'] }, ['', '', '', '']],
-    ['a balanced quorum', { sites: 'east east west', dynamic: ['synchronous_mode: quorum', cross('balanced')] }, ['', '', LOCAL, '']],
-    ['remote standbys without strict mode', { sites: 'east east west', dynamic: ['synchronous_mode: true', cross('remote_only')] }, ['', '', '', '']],
+    [
+      'two standbys of two',
+      { sites: 'east east west', dynamic: ['synchronous_mode: true', 'synchronous_node_count: 2'] },
+      ['', '', '', ''],
+    ],
+    [
+      'a balanced quorum',
+      { sites: 'east east west', dynamic: ['synchronous_mode: quorum', cross('balanced')] },
+      ['', '', LOCAL, ''],
+    ],
+    [
+      'remote standbys without strict mode',
+      { sites: 'east east west', dynamic: ['synchronous_mode: true', cross('remote_only')] },
+      ['', '', '', ''],
+    ],
     ['asynchronous', { sites: 'east east west' }, ['', '', '', '']],
     ['two members of etcd in one site', { sites: 'east east west', answers: TWO_IN_EAST }, ['', '', DCS, DCS]],
-    ['the proxy beside the nodes', { sites: 'east west north', hasProxy: true, answers: ETCD.replace('192.0.2.21', '[192.0.2.21, haproxy]') }, ['', '', 'proxies-in-one-site', 'proxies-in-one-site']],
+    [
+      'the proxy beside the nodes',
+      { sites: 'east west north', hasProxy: true, answers: ETCD.replace('192.0.2.21', '[192.0.2.21, haproxy]') },
+      ['', '', 'proxies-in-one-site', 'proxies-in-one-site'],
+    ],
   ])('%s', async ([, variation, expected]) => {
     const input = await read(variation);
     const found = [];
@@ -81,7 +122,10 @@ describe('the forecast', () => {
   });
 
   it.for<[Variation, string]>([
-    [{ sites: 'east east west west', dynamic: [...STRICT, cross('remote_only')] }, 'synchronous_cross_site: remote_only'],
+    [
+      { sites: 'east east west west', dynamic: [...STRICT, cross('remote_only')] },
+      'synchronous_cross_site: remote_only',
+    ],
     [{ sites: 'east east west', dynamic: [...STRICT, cross('prefer_remote')] }, 'synchronous_mode_strict: true'],
     [{ sites: 'east east west', answers: TWO_IN_EAST }, 'hosts: '],
     [{ sites: 'east east west', dynamic: ['synchronous_mode: true'] }, 'site: east'],
@@ -93,7 +137,8 @@ describe('the forecast', () => {
 
   it('begins with a leader under which the harm shows', async () => {
     const alone = await read({ sites: 'east east west', dynamic: [...STRICT, cross('remote_only')] });
-    for (const name of ['leader-kill', 'leader-stop']) expect((await ask(name, alone)).stack.firstLeader).toBe('patroni3');
+    for (const name of ['leader-kill', 'leader-stop'])
+      expect((await ask(name, alone)).stack.firstLeader).toBe('patroni3');
     const input = await read({ sites: 'east east west', answers: TWO_IN_EAST });
     expect((await ask('leader-site-loss', input)).stack.firstLeader).toBe('patroni1');
     expect((await ask('other-site-loss', input)).stack.firstLeader).toBe('patroni3');
@@ -102,11 +147,15 @@ describe('the forecast', () => {
 
 describe('the hosts of a site', () => {
   const listAsked = async (name: string, variation: Variation) =>
-    (await ask(name, await read(variation))).filesSay?.doubts.filter(({ affects }) => affects.length > 0).map(({ reason }) => reason);
+    (await ask(name, await read(variation))).filesSay?.doubts
+      .filter(({ affects }) => affects.length > 0)
+      .map(({ reason }) => reason);
 
   it('are asked for where they can turn the verdict, and only there', async () => {
     const unplaced = { sites: 'east west north', answers: '--site east: 192.0.2.21\n' };
-    expect(await listAsked('leader-site-loss', unplaced)).toEqual([expect.stringMatching(/192\.0\.2\.22 and 192\.0\.2\.23/)]);
+    expect(await listAsked('leader-site-loss', unplaced)).toEqual([
+      expect.stringMatching(/192\.0\.2\.22 and 192\.0\.2\.23/),
+    ]);
     expect(await listAsked('leader-kill', unplaced)).toEqual([]);
     expect(await listAsked('leader-site-loss', { sites: 'east west north' })).toEqual([]);
   });
@@ -114,20 +163,35 @@ describe('the hosts of a site', () => {
   it('stand in the table of the cluster, where an unknown one is marked', async () => {
     const input = await read({ sites: 'east east west', answers: '--site west: 192.0.2.23\n' });
     const rows = listTableRows(await tabulateCluster(input)).slice(0, 6);
-    expect(rows.map(([, text]) => text.replace(/.*; /, ''))).toEqual(['site east', 'site east', 'site west', 'in no site?', 'in no site?', 'site west']);
+    expect(rows.map(([, text]) => text.replace(/.*; /, ''))).toEqual([
+      'site east',
+      'site east',
+      'site west',
+      'in no site?',
+      'in no site?',
+      'site west',
+    ]);
   });
 
   it('die with it', async () => {
     const answers = ETCD.replace('192.0.2.22', '[192.0.2.22, haproxy]');
     const topology = await topologyOf((await read({ sites: 'east west west', hasProxy: true, answers })).stack);
     const cluster = { topology, nodes: topology.services };
-    const hit = (name: string) => nodesHit(cluster.nodes.filter((one) => one.name === name), { wholeSite: true }, cluster).map((one) => one.name);
+    const hit = (name: string) =>
+      nodesHit(
+        cluster.nodes.filter((one) => one.name === name),
+        { wholeSite: true },
+        cluster,
+      ).map((one) => one.name);
     expect(hit('patroni1')).toEqual(['patroni1', 'etcd1']);
     expect(hit('patroni3').toSorted()).toEqual(['etcd2', 'haproxy', 'patroni2', 'patroni3']);
   });
 
   it("can be stated for a Patroni without sites, which then stays Debian's", async () => {
-    const input = await read({ sites: '- - -', answers: '--site a: [db1, db2, 192.0.2.21, 192.0.2.22]\n--site b: [db3, 192.0.2.23]\n' });
+    const input = await read({
+      sites: '- - -',
+      answers: '--site a: [db1, db2, 192.0.2.21, 192.0.2.22]\n--site b: [db3, 192.0.2.23]\n',
+    });
     expect(input.stack.versions).toBeUndefined();
     expect((await listRulings('leader-site-loss', input)).map(({ rule }) => rule)).toEqual(['dcs-in-one-site']);
   });

@@ -129,14 +129,20 @@ describe('a target', () => {
   it.each([
     ['east west north', 'patroni2'],
     ['east east west', 'patroni3'],
-  ])('remote-replica of the sites %s is %s: never beside the leader, and synchronous if it can be', async (zones, node) => {
-    const services = zones.split(' ').map((zone, index) => ({ name: `patroni${index + 1}`, zone }));
-    expect(await resolved('remote-replica', stack(services) as unknown as ResolveContext)).toEqual([node]);
-  });
+  ])(
+    'remote-replica of the sites %s is %s: never beside the leader, and synchronous if it can be',
+    async (zones, node) => {
+      const services = zones.split(' ').map((zone, index) => ({ name: `patroni${index + 1}`, zone }));
+      expect(await resolved('remote-replica', stack(services) as unknown as ResolveContext)).toEqual([node]);
+    },
+  );
 
-  it.each(SELECTORS.filter((selector) => !(selector in ofSites) && selector !== 'remote-replica'))('%s', async (selector) => {
-    expect(await resolved(selector, { oldLeader: () => 'patroni3' })).toEqual(expected[selector]);
-  });
+  it.each(SELECTORS.filter((selector) => !(selector in ofSites) && selector !== 'remote-replica'))(
+    '%s',
+    async (selector) => {
+      expect(await resolved(selector, { oldLeader: () => 'patroni3' })).toEqual(expected[selector]);
+    },
+  );
 
   it('may be a node by its name, whatever its role', async () => {
     expect(await resolved('etcd3')).toEqual(['etcd3']);

@@ -95,7 +95,9 @@ describe('the premise', () => {
   });
 
   it('of no scenario of the acceptance test is missing with default settings', async () => {
-    const all = (await loadScenarios()).filter(({ scenario }) => scenario.tags.includes('acceptance') && !scenario.acceptance?.needs.includes('sites'));
+    const all = (await loadScenarios()).filter(
+      ({ scenario }) => scenario.tags.includes('acceptance') && !scenario.acceptance?.needs.includes('sites'),
+    );
     const fitted = await Promise.all(all.map(({ file }) => loadToRun(file, configure({ profile: 'production' }))));
     expect(fitted.filter(({ missingPremise }) => missingPremise).map(({ name }) => name)).toEqual([]);
   });

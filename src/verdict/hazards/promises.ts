@@ -40,7 +40,7 @@ export interface Entrance {
 }
 
 /** The sites of a cluster, and how Patroni uses them. */
-export interface ConfiguredSites {
+interface ConfiguredSites {
   programs: SitePrograms;
   /** The `site` that each node's Patroni knows. Empty before Patroni 5. */
   ofPatroni: Readonly<Record<string, string | undefined>>;

@@ -14,7 +14,10 @@ import { withRecoveryWork } from './recovery-work.js';
 
 export type { Bound, FailureMode, PredictionInput } from './bound.js';
 
-export interface Predictions extends Pick<PredictionInput, 'isFrozen' | 'standbyAhead' | 'lacksQuorum' | 'awaitsChoice'> {
+export interface Predictions extends Pick<
+  PredictionInput,
+  'isFrozen' | 'standbyAhead' | 'lacksQuorum' | 'awaitsChoice'
+> {
   mode: FailureMode;
   phases: Record<Exclude<PhaseName, 'rejoin'>, Bound>;
   /** T1 → T8. `maxMs` is Infinity where the new leader waits for the old one, and it is not known when that is back. */
@@ -55,7 +58,8 @@ export function predict(given: PredictionInput): Predictions {
     ...bounds,
     isFrozen,
     standbyAhead,
-    ...(lacksQuorum && { lacksQuorum }), ...(awaitsChoice && { awaitsChoice }),
+    ...(lacksQuorum && { lacksQuorum }),
+    ...(awaitsChoice && { awaitsChoice }),
     ...(renewsLease && { dcsLeaderLostMs }),
   };
 }

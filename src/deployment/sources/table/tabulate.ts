@@ -69,7 +69,13 @@ function tabulateHost(placed: Host['programs'], understood: Understood): TableHo
   const address = stated === undefined ? guessed && { value: guessed, isGuess: true as const } : { value: stated };
   const isGuess = programs.every((one) => one.isGuess) && (known === undefined || !ids[0]?.startsWith('dcs'));
   const site = findSite(listSites(understood.deployment.patroni.layout), ids[0]);
-  return { name, ...(isGuess && { isGuess }), ...(address && { address }), ...(site !== undefined && { site }), programs };
+  return {
+    name,
+    ...(isGuess && { isGuess }),
+    ...(address && { address }),
+    ...(site !== undefined && { site }),
+    programs,
+  };
 }
 
 /** Undefined where neither a file nor an answer has a name or an address for it. */

@@ -101,7 +101,7 @@ function findLeaderParameter(stack: Stack, node: string, name: string): unknown 
   const ofRole = findRoleParameters(stack, node, 'primary')[name];
   const isRead =
     ofRole !== undefined && (stack.patroniSource !== undefined || isSince(findPatroniRelease(stack), BY_ROLE_SINCE));
-  return isRead ? ofRole : stack.local?.[node]?.parameters?.[name] ?? stack.postgresql?.[name];
+  return isRead ? ofRole : (stack.local?.[node]?.parameters?.[name] ?? stack.postgresql?.[name]);
 }
 
 /** PostgreSQL's default wal_sender_timeout. */
