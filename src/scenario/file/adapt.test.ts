@@ -98,7 +98,7 @@ describe('the premise', () => {
     const all = (await loadScenarios()).filter(({ scenario }) => scenario.tags.includes('acceptance'));
     const fitted = await Promise.all(all.map(({ file }) => loadToRun(file, configure({ profile: 'production' }))));
     const missing = fitted.filter(({ missingPremise }) => missingPremise).map(({ name }) => name);
-    expect(missing).toEqual(['leader-site-loss', 'logical-leader-kill', 'other-site-loss', 'pgbouncer-kill']);
+    expect(missing).toEqual(['leader-site-loss', 'logical-leader-kill', 'other-site-loss', 'replica-falls-behind']);
   });
 });
 
