@@ -22,6 +22,7 @@ import type { Source } from '../cluster/source/source.js';
 import { stateAddresses } from './own-addresses.js';
 import { findSharedMachines, findSourceHost } from './shared-machines.js';
 import { StatedHosts } from './stated-hosts.js';
+import { placeInSites } from './sites.js';
 
 /** What a step of `loadDeployment` may ask for, once an earlier step has added it. */
 export interface Loading extends Programs {
@@ -79,6 +80,7 @@ export async function loadDeployment(source: Source, findings: Findings): Promis
     const machines = [...(sharedMachines ?? []), ...statedHosts.listMachines(layout)];
     if (machines.length > 0) layout.sharedMachines = machines;
   }
+  placeInSites(deployment, withHaproxy);
   return { ...deployment, parsed, nodes, statedHosts, hostLabels: withHosts.hosts.listLabels() };
 }
 

@@ -51,6 +51,8 @@ export type Situation =
   | 'leader-cut'
   | 'leader-demotes'
   | 'host-lost'
+  | 'leader-site-lost'
+  | 'other-site-lost'
   | 'network-blip'
   | 'patroni-hangs'
   | 'patroni-dies'

@@ -14,10 +14,13 @@ export interface Facts {
   entry?: Source['entry'];
   /** It overrules `nodes` and `entry`. */
   stated?: StatedCluster | undefined;
+  /** The hosts of each site, by their addresses or names. */
+  site?: Source['sites'];
 }
 
 export const WATCHDOG_OPTION = '--watchdog present|absent';
 export const NODES_OPTION = '--nodes N';
+export const SITE_OPTION = '--site NAME=HOSTS';
 export const ENTRY_OPTION = '--entry haproxy|pgbouncer';
 /** Stands in place of an option where the block `cluster` of the answers settles a doubt. */
 export const CLUSTER_OPTION = 'cluster:';
@@ -25,7 +28,7 @@ export const CLUSTER_OPTION = 'cluster:';
 export const DRILL_OPTION = 'patroni-chaos drill';
 
 /** Returns the source with these facts, and without the doubts that they answer. */
-export function applyFacts(source: Source, { watchdog, nodes, entry, stated }: Facts): Source {
+export function applyFacts(source: Source, { watchdog, nodes, entry, stated, site }: Facts): Source {
   const stateDevice = (launch: Launch): Launch => {
     if (watchdog === undefined || launch.program !== 'patroni') return launch;
     // A source may know why there is none, which decides the fix.
@@ -36,6 +39,7 @@ export function applyFacts(source: Source, { watchdog, nodes, entry, stated }: F
     ...source,
     launches: source.launches.map(stateDevice),
     entry: entry ?? source.entry,
+    sites: site ?? source.sites,
     nodeCount: nodes ?? source.nodeCount,
     differences: source.differences.filter(({ option }) => nodes === undefined || option !== NODES_OPTION),
   };

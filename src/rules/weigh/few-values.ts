@@ -20,6 +20,7 @@ import { GUESSES, type Unknown } from '../../deployment/sources/table/alternativ
 import { CONTRADICTED } from '../../deployment/sources/table/check-stated.js';
 import { tabulateImport } from '../../deployment/sources/table/tabulate.js';
 import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
+import { SITES_CONTRADICTED } from '../../deployment/sites.js';
 import { applySet } from './apply-set.js';
 import { formatAnyOf, formatList } from '../../deployment/describe.js';
 
@@ -60,7 +61,7 @@ const UNKNOWNS: readonly Unknown[] = [
   },
   ...GUESSES,
   defineRelease('etcd', 'etcd', ['3.3.27', '3.4.37', '3.5.16', '3.6.4']),
-  defineRelease('patroni', 'Patroni', ['2.1.7', '3.3.8', '4.0.7']),
+  defineRelease('patroni', 'Patroni', ['2.1.7', '3.3.8', '4.0.7', '5.0.0']),
   {
     option: '--show-config FILE',
     listValues: ({ source }) => {
@@ -162,7 +163,7 @@ async function judgeEach({ option, listValues }: Unknown, input: Input, objectiv
       });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      if (error.code !== 'NODE_COUNT' && error.code !== CONTRADICTED) return [];
+      if (!['NODE_COUNT', CONTRADICTED, SITES_CONTRADICTED].includes(error.code)) return [];
     }
   }
   return outcomes;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isSince } from './versions.js';
 import { readDynamicConfig, type DynamicConfig } from './dynamic-config.js';
 import { readTags } from './tags.js';
 import { endpointOf, type StackNode } from '../cluster.js';
@@ -85,6 +86,8 @@ const memberSchema = z.object({
   // Since 4.1.
   replay_lag: z.number().optional().catch(undefined),
   timeline: z.number().optional().catch(undefined),
+  // Since 5.0.
+  site: z.string().optional().catch(undefined),
   tags: z.record(z.string(), z.unknown()).optional(),
   pending_restart: z.boolean().optional().catch(undefined),
   // Since 3.3, by the name of each parameter.
@@ -169,6 +172,8 @@ export function isStreaming(
   if (status.role !== 'replica' && status.role !== 'standby_leader') return false;
   if (followsArchive(status)) return true;
   if (status.replication_state !== undefined) return status.replication_state === 'streaming';
+  // The sender for a replica whose host has died says `streaming` until wal_sender_timeout.
+  if (status.state !== 'running' || isSince(status.patroni.version, '3.0.4')) return false;
   const connections = senders.flatMap((sender) => sender?.replication ?? []);
   return connections.some(({ application_name, state }) => application_name === name && state === 'streaming');
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { defineFault } from '../define-fault.js';
-import { wholeHost } from '../target-schema.js';
+import { wholeHost, wholeSite } from '../target-schema.js';
 
 export const kill = defineFault({
   name: 'kill',
@@ -9,6 +9,7 @@ export const kill = defineFault({
     'power loss, data that the node had written but not yet synced to disk survives.',
   parameters: z.strictObject({
     wholeHost,
+    wholeSite,
     silent: z
       .boolean()
       .optional()
