@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -137,7 +137,9 @@ it('a resumed audit says that its runs are old, also in the runbook', async () =
   const request = { ...(await readRequest(path)), patroni: [join(path, 'patroni.yml')] };
   const plan = await planAudit(await readInput(request), request, request.drills);
   rmSync(join(path, 'stack.yaml'));
-  cpSync(join(path, 'run.json'), join(path, 'runs', 'dcs-lost', 'run.json'));
+  const run = join(path, 'runs', 'dcs-lost');
+  mkdirSync(run, { recursive: true });
+  cpSync(join(path, 'run.json'), join(unpackRun(run), 'run.json'));
   const audit = new Audit(plan, request, AuditStore.open(path), (_how, _context, use) =>
     use({ runAll: () => Promise.reject(new Error('no engine')) }),
   );

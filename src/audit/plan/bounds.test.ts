@@ -152,7 +152,7 @@ describe("a user's DCS", () => {
 
 it.for([
   ['4.1.4', ['ignored-settings']],
-  ['4.2.0', ['slow-failover']],
+  ['5.0.0', ['slow-failover']],
 ] as const)('knows whether Patroni %s reads primary_race_backoff', async ([patroni, rules]) => {
   const input = await inputOf({ change: all(NOT_STRICT, above('ttl', 'primary_race_backoff: 30')) });
   expect((await warned({ ...input, running: { patroni } }, 27)).map(({ about }) => about)).toEqual(rules);

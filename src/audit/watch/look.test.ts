@@ -149,7 +149,7 @@ it.each<[RegExp, Answers]>([
     /^a standby cluster.*$/,
     { config: { ...STRICT, check_timeline: true, standby_cluster: { port: 5432 } }, replicas: [{ timeline: 2 }] },
   ],
-  [/19 – 64 s/, { config: { primary_race_backoff: 60 }, version: '4.2.0' }],
+  [/19 – 64 s/, { config: { primary_race_backoff: 60 }, version: '5.0.0' }],
   [/19 – 44 s.*\n.*does not know primary_race_backoff/, { config: { primary_race_backoff: 60 }, version: '4.1.4' }],
 ])('says %s', async (sign, answers) => {
   expect(await printed(answers)).toMatch(sign);

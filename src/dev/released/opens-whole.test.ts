@@ -11,6 +11,7 @@ import { parseResult } from '../../verdict/report/run-index/parse.js';
 import { RELEASES, storedJson, storedPath } from './releases.js';
 import { findLoadWorstCase, listWriteOutages } from '../../verdict/explain/load-outages.js';
 import type { StoredResult } from '../../verdict/report/upgrade-result.js';
+import { upgradeName } from '../../scenario/file/former-names.js';
 import { isFilterRemark } from '../../scenario/file/upgrade.js';
 
 /** The stored files with that name, as a release and a path in its folder. */
@@ -43,8 +44,13 @@ function moveRemark(stored: StoredResult): object {
   return { ...rest, changes: [...changes, { at: remark.at?.[0], why: remark.detail }] };
 }
 
+/** A drill is now an ordinary run of its scenario. Its own summary has moved to the checks and the outages. */
+function asOrdinaryRun({ drill: _summary, ...stored }: StoredResult & { drill?: unknown }): StoredResult {
+  return stored.tags?.includes('audit') ? { ...stored, scenario: upgradeName(stored.scenario) } : stored;
+}
+
 it.each(findStored('run.json'))('the result %s/%s keeps every value', (release, file) => {
-  expect(openResult(release, file)).toMatchObject(moveRemark(storedJson(release, file) as StoredResult));
+  expect(openResult(release, file)).toMatchObject(moveRemark(asOrdinaryRun(storedJson(release, file) as StoredResult)));
 });
 
 // Later results have these figures only in `outages`.

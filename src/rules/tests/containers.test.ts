@@ -162,6 +162,7 @@ describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project',
   it('with a pooler for each node is fixed by a policy that restarts them', async () => {
     const withPoolers = (more: string): Change =>
       all(
+        inCompose('lb: {', 'lb: { restart: always,'),
         replace('host=lb port=5000', 'host=127.0.0.1'),
         replace(/:5432 check/g, ':6432 check', 'haproxy.cfg'),
         ...NODES.map((name) => addPooler(`pool-${name}`, `network_mode: "service:${name}"${more}`)),

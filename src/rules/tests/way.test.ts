@@ -720,9 +720,21 @@ describe('the walk of a write', () => {
   });
 
   it.for([
-    ['never works', [['vip', 'service', 'pg']], { kind: 'no-cluster', drill: 'switchover', sign: 'no-way-in' }],
-    ['misses a leader', [['vip2', 'db2', 'db9']], { kind: 'outage', drill: 'switchover', lastsUntilHeal: true }],
-    ['needs one member', [ONE_ENDPOINT], { kind: 'outage', drill: 'etcd-leader-loss', lastsUntilHeal: true }],
+    [
+      'never works',
+      [['vip', 'service', 'pg']],
+      { kind: 'no-cluster', drill: 'switchover', situations: ['handover'], sign: 'no-way-in' },
+    ],
+    [
+      'misses a leader',
+      [['vip2', 'db2', 'db9']],
+      { kind: 'outage', drill: 'switchover', situations: ['handover'], lastsUntilHeal: true },
+    ],
+    [
+      'needs one member',
+      [ONE_ENDPOINT],
+      { kind: 'outage', drill: 'etcd-leader-loss', situations: ['dcs-member-gone'], lastsUntilHeal: true },
+    ],
   ] satisfies [string, Replacement[], Partial<Observation>][])(
     'explains a twin whose way %s',
     async ([, planted, harm]) => {

@@ -322,7 +322,7 @@ it.each([
   ["a copy of the user's cluster", { isBuiltIn: true }, ['assertions', 'lost-writes']],
 ])('keeps some failures of %s that an error ended, but never that of the clean-up', (_what, kind, names) => {
   const checks = ['assertions', 'lost-writes', 'nothing-left-behind'].map((name) => check(name, 'fail'));
-  const analysis = { facts: { aborted: { reason: 'error' } }, scenario: kind };
+  const analysis = { facts: { aborted: { reason: 'error' } }, scenario: { stack: {}, ...kind } };
   expect(listStandingFailures(analysis, checks).map(({ name }) => name)).toEqual(names);
 });
 

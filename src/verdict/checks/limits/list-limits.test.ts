@@ -86,7 +86,7 @@ describe('each built-in scenario', { timeout: 120_000 }, () => {
 
   it('demands no harm when the user asks, and is unchanged by a setting that it has already', async () => {
     for (const { scenario, file } of await loadScenarios()) {
-      for (const asked of [{ isBuiltIn: true }, { isWorstCase: true }] as const) {
+      for (const asked of [{ isBuiltIn: true }, { isWorstCase: true, userOptions: {} }] as const) {
         const { watchdogResets: _resets, ...limits } = inForce({ ...scenario, ...asked }).expect;
         expect(
           listComparisons(limits).filter((one) => !one.holds(0)),

@@ -162,7 +162,7 @@ describe('its page and its summary', () => {
   });
 
   it('need no network and no script, and stay inside the page', () => {
-    expect(toHtml(indexPage(MANY))).not.toMatch(/<script|<link|<img|\ssrc=|url\(|https?:\/\//);
+    expect(toHtml(indexPage(MANY))).not.toMatch(/<script|<link|<img|\ssrc=|url\((?!#)|https?:\/\//);
   });
 
   it('hold text from elsewhere as text', () => {
