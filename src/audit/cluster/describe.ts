@@ -4,6 +4,7 @@ import { useOf, type Listener } from '../../cluster/components/haproxy/listeners
 import { usedDcsSection } from '../../cluster/components/patroni/node-config.js';
 import { listProgramsOnMachine, CLOSED_PORT, type Address, type NodeLayout } from '../../cluster/topology/layout.js';
 import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
+import { addAssumedRelease } from '../../deployment/input/tabulate-input.js';
 import { tabulateImport } from '../../deployment/sources/table/tabulate.js';
 import type { Warning } from '../../rules/rule.js';
 import { assumptionsOf } from '../../rules/weigh/assumptions.js';
@@ -77,7 +78,7 @@ export function describeCluster(input: Input, warnings: readonly Warning[] = [])
     entries,
     way: hopsOf(input, warnings),
     assumptions,
-    ...(input.imported && { table: tabulateImport(input.imported) }),
+    ...(input.imported && { table: addAssumedRelease(tabulateImport(input.imported), input) }),
   };
 }
 

@@ -1,4 +1,4 @@
-import { listTableRows } from '../../cluster/topology/cluster-table.js';
+import { drawTables } from '../../verdict/report/cluster-section.js';
 import { SEVERITIES, type Severity } from '../../deployment/fix.js';
 import { differencesSection } from '../../verdict/report/differences.js';
 import {
@@ -135,7 +135,7 @@ function clusterSection(result: AuditResult): Block {
   if (!cluster) return false;
   const { assumptions } = cluster;
   const blocks: Block = [
-    cluster.table !== undefined && { rows: listTableRows(cluster.table) },
+    drawTables([{ name: '', table: cluster.table }]),
     drawCluster(cluster),
     {
       only: ['markdown', 'terminal'],

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { clusterTableSchema } from '../../cluster/topology/cluster-table.js';
 import { SUITES } from '../../core/packages.js';
 import { packagesShape } from '../../cluster/topology/packages.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
@@ -203,6 +204,8 @@ const setupSchema = z.object({
   router: z.string(),
   /** The user's files name no proxy, and the load went through one of ours. */
   isProxyAdded: z.boolean().optional(),
+  /** The hosts and routes that were understood of the user's files, as `understood` in run.json. */
+  understood: clusterTableSchema.optional(),
   /** From the user's files, as `changes` in run.json, without the routine ones. */
   differences: z.array(
     z.object({ at: z.string(), was: z.string(), why: z.string(), isAssumed: z.boolean(), isHarmless: z.boolean() }),

@@ -7,7 +7,10 @@ import type { Setup } from './campaign.js';
 import type { PlannedCell } from './matrix.js';
 
 /** The cluster of one configuration, for a reader who has not seen the command. */
-export function summarizeSetup({ scenario: { stack }, topology }: Pick<PlannedCell, 'scenario' | 'topology'>): Setup {
+export function summarizeSetup({
+  scenario: { stack, filesSay },
+  topology,
+}: Pick<PlannedCell, 'scenario' | 'topology'>): Setup {
   const [route = ''] = stack.routes ?? Object.keys(topology.routes);
   const dcs = findDcs(topology.services);
   // What can change a result comes first.
@@ -19,6 +22,7 @@ export function summarizeSetup({ scenario: { stack }, topology }: Pick<PlannedCe
     ...(dcs && { dcs: { title: dcs.model.title, members: dcs.members } }),
     router: topology.routes[route]?.router ?? route,
     ...(hasAddedProxy(stack) && { isProxyAdded: true }),
+    ...(filesSay?.cluster && { understood: filesSay.cluster }),
     differences: differences.map((one) => {
       const { at, was, kind } = one;
       const why = describeFate(one);

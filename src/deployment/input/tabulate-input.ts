@@ -9,7 +9,11 @@ import { findDeployment, type Input } from './input.js';
 
 /** Returns the table of the user's cluster. */
 export async function tabulateCluster(input: Input): Promise<ClusterTable> {
-  const table = await tabulateHosts(input);
+  return addAssumedRelease(await tabulateHosts(input), input);
+}
+
+/** Adds the guess about HAProxy's release, where the twin makes one. */
+export function addAssumedRelease(table: ClusterTable, input: Input): ClusterTable {
   if (!findFilteredPort(input)) return table;
   const step = input.imported
     ? `add \`--running haproxy: X.Y.Z\` to ${input.answersFile ?? ANSWERS_FILE}`

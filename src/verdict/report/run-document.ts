@@ -1,9 +1,9 @@
-import { listTableRows } from '../../cluster/topology/cluster-table.js';
 import { formatStamp } from '../../core/harness-version.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../explain/run-result.js';
 import { faultsSection, isAboutApplication, omitNotes, OWN_FIGURES } from './application.js';
 import { clientsSection } from './clients.js';
+import { clusterSection } from './cluster-section.js';
 import { conditionsSection } from './conditions.js';
 import { dataSection } from './data.js';
 import { decisionsExcerpt, decisionsSection } from './decisions.js';
@@ -126,20 +126,10 @@ export function describeRun(
     blocks: [
       soft(describeContext(result)),
       isRepeatable && { only: ['html', 'markdown'], blocks: { code: [reproduce], language: 'sh' } },
-      clusterSection(result),
+      clusterSection([{ name: '', table: result.understood }]),
       ...listSections(run),
     ],
   };
-}
-
-/** A terminal has shown the table before the run. */
-function clusterSection({ understood }: RunResult): Block {
-  if (!understood) return false;
-  const blocks = [
-    { rows: listTableRows(understood) },
-    soft(coded(`The programs of a host die together. ? marks a guess. ${understood.assumedHaproxy ?? ''}`.trim())),
-  ];
-  return { id: 'cluster', title: 'The cluster that was tested', foldedIn: ['markdown', 'terminal'], blocks };
 }
 
 /** A bug that was planted needs no fix. */

@@ -47,7 +47,7 @@ import { PART_LABELS, summarizeParts } from './bars.js';
 import { tabulateChanges } from './delta-rows.js';
 import { isComparison, listEntries, type Entry } from './entries.js';
 import { drawCampaign, listOpenRounds } from './result.js';
-import { formatDate, tabulateDifferences } from './setup-rows.js';
+import { drawClusters, formatDate, tabulateDifferences } from './setup-rows.js';
 import { describeMethod } from './notes.js';
 import { campaignRoutes } from './routes.js';
 import { STRIP_STYLE } from './strip.js';
@@ -88,6 +88,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
       context,
       differencesSection(result),
       chartSection(entries),
+      drawClusters(entries),
       { id: 'clients', title: 'Clients', blocks: clientTable(result) },
       { id: 'routes', title: 'Routes', blocks: campaignRoutes(result) },
       tabulateChanges([result]),

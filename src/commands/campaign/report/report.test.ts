@@ -35,6 +35,35 @@ it.each([toHtml, toMarkdown])('lists once what flatters the rounds: %#', (render
   expect(render(campaignPage(plain))).not.toContain('How this test differs');
 });
 
+describe('the table of the cluster', () => {
+  const route = { hops: [{ program: 'haproxy', port: 5000 }], to: 'leader' as const };
+  const cellOn = (host: string, name: string) => {
+    const hosts = [{ name: host, programs: [{ program: 'haproxy', id: 'proxy1', isGuess: true as const }] }];
+    const understood = { hosts, writes: route, reads: route };
+    const setup = { nodes: 3, router: 'haproxy', differences: [], understood };
+    return { ...cellByHand(roundsAround(22_700, 4), name), setup };
+  };
+  const draw = (...cells: ReturnType<typeof cellOn>[]): string =>
+    toHtml(campaignPage(analyse(campaignByHand(cells))))
+      .split('The cluster that was tested')
+      .at(-1) ?? '';
+
+  it('is drawn once for configurations that share it', () => {
+    expect(draw(cellOn('lb-one', 'ttl=20'), cellOn('lb-one', 'ttl=30')).match(/lb-one|HAProxy\?/g)).toEqual([
+      'lb-one',
+      'HAProxy?',
+    ]);
+  });
+
+  it('is drawn below the name of each configuration that has its own', () => {
+    expect(draw(cellOn('lb-one', 'ttl=20'), cellOn('lb-two', 'ttl=30'))).toMatch(/ttl=20.*lb-one.*ttl=30.*lb-two/s);
+  });
+
+  it('is absent from a campaign that has stored none', () => {
+    expect(toHtml(campaignPage(plain))).not.toContain('The cluster that was tested');
+  });
+});
+
 describe('the page of a campaign', () => {
   const html = toHtml(campaignPage(plain));
 

@@ -15,7 +15,7 @@ import { listEntries } from './entries.js';
 import { describeMethod } from './notes.js';
 import { CAMPAIGN_STYLE, chartSection, drawLeadingChart } from './page.js';
 import { drawCampaign } from './result.js';
-import { tabulateDifferences } from './setup-rows.js';
+import { drawClusters, tabulateDifferences } from './setup-rows.js';
 
 /** The answer: what each other configuration changes in which failure, or else the range of the outages. */
 export function summarizeSeries(campaigns: readonly CampaignResult[]): Summary {
@@ -102,6 +102,7 @@ export function drawSeriesPage({ verdict, campaigns: all }: SeriesResult, direct
     blocks: [
       context,
       chartSection(entries),
+      drawClusters(entries),
       { id: 'campaigns', title: 'Each failure', blocks: { columns: ['', 'scenario', 'failure', 'result'], cells } },
       fold({
         id: 'comparisons',

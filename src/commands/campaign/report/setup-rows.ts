@@ -1,10 +1,12 @@
 import { modelOf } from '../../../cluster/components/router-models.js';
 import { formatStamp } from '../../../core/harness-version.js';
 import { formatList } from '../../../core/words.js';
-import type { Row, Section } from '../../../verdict/report/document/model.js';
+import { clusterSection } from '../../../verdict/report/cluster-section.js';
+import type { Block, Row, Section } from '../../../verdict/report/document/model.js';
 import { formatCount, formatProfile, formatVersions } from '../../../verdict/report/format.js';
 import { label } from '../../../verdict/report/result/lines.js';
 import type { Setup } from '../campaign.js';
+import { nameCell } from '../names.js';
 import { describeTimers } from './configurations.js';
 import { listDistinct, type Entry } from './entries.js';
 
@@ -61,6 +63,10 @@ function nameDifferences(setup: Setup | undefined, areAssumed: boolean): string 
   const names = [...new Set(all.map(({ was, at }) => (areAssumed ? was : `${was} (${at})`)))];
   const shown = names.slice(0, names.length > MOST_NAMED + 1 ? MOST_NAMED : undefined);
   return shown.length < names.length ? `${shown.join('; ')}; ${names.length - shown.length} more` : shown.join('; ');
+}
+
+export function drawClusters(entries: readonly Entry[]): Block {
+  return clusterSection(entries.map(({ cell }) => ({ name: nameCell(cell), table: cell.setup?.understood })));
 }
 
 /** All that was assumed, changed or left out, with the value that took its place. */
