@@ -88,7 +88,9 @@ function describeUndecided(open: readonly ObjectiveOutcome[], { objectives, erro
 
 function pointToTest({ questions }: Judged): string {
   const { lines = [], options = lines, commands: [first] = [] } = questions ?? {};
-  if (options.length > 0) return `settle it with ${formatCount(options.length, 'answer')}`;
+  // The indented lines belong to the block above them.
+  const answers = options.filter((line) => !line.startsWith(' '));
+  if (answers.length > 0) return `settle it with ${formatCount(answers.length, 'answer')}`;
   if (!first) return 'the report says why';
   return first.breaksCluster ? 'run patroni-chaos drill, which breaks your cluster' : `settle it with ${first.command}`;
 }
