@@ -61,6 +61,7 @@ export const changesSchema = z
         .describe('Of an unread part: the only configurations that it can change; by default all that it affects.'),
       guess: z.enum(GUESSES).optional().describe('It is a guess about this part of the table of the cluster.'),
       onlyAdds: z.boolean().optional().describe('Of an unread part: it overrules no setting that the files have.'),
+      isAfterRewind: z.boolean().optional().describe('Patroni uses it only for a node that pg_rewind cannot repair.'),
       changesSettings: z.boolean().optional().describe('It visibly changes a setting, so --accept is not advised.'),
       runsAs: z.number().optional().describe('Of a timer that Patroni replaces: the seconds that it uses instead.'),
       otherRoute: z

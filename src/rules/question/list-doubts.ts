@@ -54,7 +54,7 @@ function isUsed({ part }: Untested, { failure, scenario }: Question): boolean {
 }
 
 function listOfParts(all: readonly Untested[], question: Question): FileDoubt[] {
-  const { standard, asked, input } = question;
+  const { standard, asked, input, failure } = question;
   return all.flatMap((untested): FileDoubt[] => {
     const parts = untested.parts?.filter((part) => !isBesideProxy(part, input));
     if (parts?.length === 0) return [];
@@ -66,7 +66,9 @@ function listOfParts(all: readonly Untested[], question: Question): FileDoubt[] 
     );
     const reason = [untested.reason, alternatives?.text].filter(Boolean).join(' ');
     const questions = parts ? askAboutParts(parts, question) : [askForDynamicConfig(question)];
-    return [{ reason, step: describeAnswer(untested, question), questions, affects, mayCause: causes }];
+    const step = describeAnswer(untested, question);
+    const isFallback = failure.situations.includes('leader-gone') && parts?.every(({ isAfterRewind }) => isAfterRewind);
+    return [{ reason, step, questions, affects, ...(isFallback && { unlessRewound: true }), mayCause: causes }];
   });
 }
 

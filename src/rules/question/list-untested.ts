@@ -18,6 +18,11 @@ const ON_DEFAULTS: FileRemark = {
   text: "Your own timers and replication mode. Your files have no bootstrap.dcs, so Patroni's defaults were used.",
 };
 
+const OWN_COPY: FileRemark = {
+  text: 'Your own method of copying a node, which runs if pg_rewind fails.',
+  isOfPass: true,
+};
+
 /** Returns the known weaknesses that a run need not meet, and the routes that its load does not take. */
 export function listUntested(question: Question): FileRemark[] {
   const { warnings, input } = question;
@@ -29,7 +34,10 @@ export function listUntested(question: Question): FileRemark[] {
     text: `Clients that connect through ${route}.`,
     at: listPartLines(same),
   }));
-  return [...(lacksDynamicConfig(input) ? [ON_DEFAULTS] : []), ...weaknesses, ...ofRoutes];
+  const copiers = listOpenParts(input).filter(({ isAfterRewind }) => isAfterRewind);
+  const hasCopier = copiers.length > 0 && question.failure.situations.includes('leader-gone');
+  const ofCopiers = hasCopier ? [{ ...OWN_COPY, at: listPartLines(copiers) }] : [];
+  return [...(lacksDynamicConfig(input) ? [ON_DEFAULTS] : []), ...weaknesses, ...ofRoutes, ...ofCopiers];
 }
 
 function findWeakness(warning: Warning, question: Question): FileRemark | undefined {

@@ -53,7 +53,7 @@ export interface UntestedPart
   extends
     NextStep,
     Pick<Untested, 'kind'>,
-    Pick<Change, 'overrules' | 'changesSettings' | 'otherRoute' | 'file' | 'guess' | 'onlyAdds'> {
+    Pick<Change, 'overrules' | 'changesSettings' | 'otherRoute' | 'file' | 'guess' | 'onlyAdds' | 'isAfterRewind'> {
   /** Its name for `--accept`. Several lines can share one. */
   name: string;
   at: string;

@@ -76,6 +76,7 @@ export function listUntestedParts(input: Input): UntestedPart[] {
         file: difference.file,
         guess: difference.guess,
         onlyAdds: difference.onlyAdds,
+        isAfterRewind: difference.isAfterRewind,
         accepted: Object.hasOwn(accepted, name) ? accepted[name] : undefined,
       };
     });

@@ -93,6 +93,7 @@ const doubtSchema = z.strictObject({
   rule: z.string().optional().describe('The warning that it is about.'),
   affects: z.array(objective).describe('A run cannot show that these are met.'),
   addsMs: z.number().optional().describe('All that it can do is to make an outage this much longer.'),
+  unlessRewound: z.literal(true).optional().describe('It changes nothing if pg_rewind repairs the old leader.'),
   mayCause: z.array(z.string()).describe('The kinds of harm that may come from the test cluster alone.'),
 });
 

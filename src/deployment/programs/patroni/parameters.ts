@@ -31,6 +31,8 @@ export interface Twin {
   isSynchronous: boolean;
   /** Patroni may copy a node anew by itself after a failover. */
   copiesAnew?: boolean;
+  /** Every node tries pg_rewind before that. */
+  rewinds?: boolean;
   archive?: ImportedArchive | undefined;
   /** The custom tags that a health check asks for. */
   askedLabels?: readonly string[];

@@ -80,7 +80,11 @@ function noteCallbacks(postgresql: Section): void {
 
 const NO_NEW_COPY = omit('unused', 'it makes a new replica, and no failover does that with these settings');
 
-function explainOmission(key: string, value: unknown, { archive, copiesAnew, release }: Twin): Reason | undefined {
+function explainOmission(
+  key: string,
+  value: unknown,
+  { archive, copiesAnew, rewinds, release }: Twin,
+): Reason | undefined {
   if (value === '' || (typeof value === 'object' && !isTruthy(value))) return OFF;
   if (BY_ROLE.test(key))
     return isSince(release.running ?? release.runs, BY_ROLE_SINCE) ? { ...NO_SETTING, affects: 'cluster' } : IGNORED;
@@ -88,7 +92,7 @@ function explainOmission(key: string, value: unknown, { archive, copiesAnew, rel
   if (!key.startsWith('create_replica_method')) return explainKey(`postgresql.${key}`);
   // Patroni goes on to the next method when one fails.
   const hasFallback = listOf(value).includes('basebackup');
-  if (copiesAnew && !hasFallback) return { ...SCRIPT, affects: 'rejoin' };
+  if (copiesAnew && !hasFallback) return { ...SCRIPT, affects: 'rejoin', ...(rewinds && { isAfterRewind: true }) };
   if (archive?.createReplicas) return BY_PGBACKREST;
   return hasFallback ? OWN : NO_NEW_COPY;
 }

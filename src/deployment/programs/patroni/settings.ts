@@ -70,7 +70,9 @@ export function takeSettings(
   const copiesAnew = sections.some(({ keys, values }) =>
     keys.some((key) => key.startsWith('remove_data_directory_') && isTruthy(values[key])),
   );
-  const twin = { ...target, archive, copiesAnew, isSynchronous: patroni['synchronous_mode'] !== false };
+  const [ofAll, ...ofNodes] = sections.map(({ values }) => values['use_pg_rewind']);
+  const rewinds = (ofNodes.length > 0 ? ofNodes : [ofAll]).every((own) => isTruthy(own ?? ofAll));
+  const twin = { ...target, archive, copiesAnew, rewinds, isSynchronous: patroni['synchronous_mode'] !== false };
   section.take('use_slots');
   const { use_pg_rewind, use_slots } = readDynamicConfig(dynamic.values).postgresql;
   const { parameters, ...switches } = takePostgresql(section, 'dynamic', twin);

@@ -58,7 +58,18 @@ export function nameObjective({ rulesOut = 'rto' }: FileWarning, scenario: Analy
   return rtoMs === undefined ? 'that writes always come back' : `an RTO of ${formatBound(rtoMs)}`;
 }
 
-export function canTurnPass({ affects, addsMs }: FileDoubt, analysis: Analysis): boolean {
+/** Whether pg_rewind has repaired the old leader each time, and no node was copied anew since the first fault. */
+function wasOnlyRewound({ rejoin, facts, injections }: Analysis): boolean {
+  const isAfterFault = ({ t }: { t: number }): boolean => injections.some(({ beganMs }) => t >= beganMs);
+  const copies = [
+    ...facts.logs.filter(({ tag }) => tag === 'basebackup-start'),
+    ...facts.members.filter(({ state }) => state === 'creating replica'),
+  ];
+  return [rejoin, ...rejoin.later].every(({ means }) => means === 'rewind') && !copies.some(isAfterFault);
+}
+
+export function canTurnPass({ affects, addsMs, unlessRewound }: FileDoubt, analysis: Analysis): boolean {
+  if (unlessRewound && wasOnlyRewound(analysis)) return false;
   if (addsMs === undefined) return affects.length > 0;
   const [worst] = analysis.routeOutages[0].records.slice(0, 1).map(summarizeOutage);
   const outageMs = findWorstCase(worst)?.outageMs ?? findLongestDowntime(analysis)?.downMs ?? 0;

@@ -30,6 +30,12 @@ export const CONFIGURATION: RedCase[] = [
     verdict: 'inconclusive',
   },
   {
+    what: 'a script that copies a node, in a run without pg_rewind',
+    scenario: asking({ doubts: [{ ...DOUBT, affects: ['integrity'], unlessRewound: true }] }),
+    history: () => leaderKill().without((event) => event.kind === 'log' && event.tag.startsWith('rewind')),
+    verdict: 'inconclusive',
+  },
+  {
     what: 'a predicted outage that did not come',
     scenario: asking({ warnings: [{ ...WARNING, isForecast: true, symptoms: [] }] }),
     history: () => leaderKill(),

@@ -1,5 +1,5 @@
 import { plural } from '../../../core/units.js';
-import type { FixAdvice } from '../../../scenario/file/files-say.js';
+import type { FileDoubt, FixAdvice, OpenQuestion } from '../../../scenario/file/files-say.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import { dropRepeats, listQuestions } from '../../explain/open-points.js';
 import { splitMistake } from '../../explain/explain-cause.js';
@@ -24,14 +24,18 @@ const HEADLINES: Readonly<Record<Foregone['verdict'], string>> = {
   inconclusive: 'cannot pass until you have answered this',
 };
 
+/** Returns the questions that a pass needs answers to, whatever the run shows. */
+export function listCertainQuestions(doubts: readonly FileDoubt[]): OpenQuestion[] {
+  const certain = doubts.filter((one) => one.affects.length > 0 && one.addsMs === undefined && !one.unlessRewound);
+  return dropRepeats(certain.flatMap(listQuestions));
+}
+
 /** Undefined if only the run can tell. */
 export function findForegone(scenario: Scenario): Foregone | undefined {
   const { warnings = [], doubts = [] } = scenario.filesSay ?? {};
   const missing = warnings.filter(({ rulesOut, isLikelyMiss, isForecast }) => rulesOut ?? isLikelyMiss ?? isForecast);
   const causes = missing.map((warning) => splitMistake(warning, scenario));
-  const open = dropRepeats(
-    doubts.filter(({ affects, addsMs }) => affects.length > 0 && addsMs === undefined).flatMap(listQuestions),
-  );
+  const open = listCertainQuestions(doubts);
   if (causes.length + open.length === 0) return undefined;
   const fails = missing.some(({ rulesOut }) => rulesOut);
   const [questions, later] = missing.length > 0 ? [[], open] : [open, []];
