@@ -3,7 +3,7 @@ import type { ProgramName } from '../../cluster/topology/programs/program.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Configuration, Entrance } from '../../verdict/hazards/promises.js';
 import type { Input } from './input.js';
-import { programsOnHostOf } from '../../cluster/topology/layout.js';
+import { listProgramsOnMachine, programsOnHostOf } from '../../cluster/topology/layout.js';
 import { findProxyDowntimeMs } from '../../cluster/topology/twin/unit.js';
 
 /** They give the address to the leader's host, whatever else runs there. */
@@ -32,9 +32,12 @@ export function listSingleProxies(input: Input): Configuration['singleProxies'] 
   const entrance = entranceOf(input);
   if (!entrance || entrance.address) return undefined;
   const { proxies, poolers } = wayOf(input.stack);
-  const counts = { haproxy: proxies.length, pgbouncer: POOLER_NAMES.includes(entrance.program) ? poolers.length : 0 };
-  return PROXY_NAMES.filter((program) => counts[program] === 1).map((program) => {
-    const restart = input.stack.layout?.proxies?.[program];
-    return { program, downMs: restart && findProxyDowntimeMs(restart) };
+  const placed = { haproxy: proxies, pgbouncer: POOLER_NAMES.includes(entrance.program) ? poolers : [] };
+  const { layout } = input.stack;
+  return PROXY_NAMES.filter((program) => placed[program].length === 1).map((program) => {
+    const restart = layout?.proxies?.[program];
+    const beside = placed[program].flatMap(({ host }) => listProgramsOnMachine(host, layout));
+    const nodes = beside.filter((one) => one.startsWith('patroni'));
+    return { program, downMs: restart && findProxyDowntimeMs(restart), nodes };
   });
 }

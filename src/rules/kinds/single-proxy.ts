@@ -1,5 +1,5 @@
 import { programTitle } from '../../cluster/components/process-models.js';
-import { toFix } from '../../deployment/hop.js';
+import { describeHost, toFix } from '../../deployment/hop.js';
 import type { Found, Problem, Subject } from '../rule.js';
 import { wayRule } from './way.js';
 
@@ -7,15 +7,50 @@ export const SINGLE_PROXY = 'single-proxy';
 
 const OF_WAY = wayRule(SINGLE_PROXY);
 
-/** The only proxy misses the RTO when it dies, unless something starts it again in time. */
+/** The only proxy misses the RTO when it dies, unless something starts it again in time. Nothing does on a dead host. */
 export const singleProxy: Problem = {
   name: SINGLE_PROXY,
-  warn: (subject) => [OF_WAY.warn?.(subject) ?? []].flat().map((found) => weighRestart(found, subject)),
+  warn: (subject) =>
+    [OF_WAY.warn?.(subject) ?? []]
+      .flat()
+      .flatMap((found) => [...warnOfSharedHost(found, subject), weighRestart(found, subject)]),
 };
 
-function weighRestart(found: Found, { configuration: { singleProxies = [] }, objectives: { rtoMs } }: Subject): Found {
-  const { cause } = found;
-  const proxy = singleProxies.find(({ program }) => program === (cause?.of === 'line' ? cause.program : 'haproxy'));
+type SingleProxy = NonNullable<Subject['configuration']['singleProxies']>[number];
+
+function findProxy({ cause }: Found, { configuration: { singleProxies = [] } }: Subject): SingleProxy | undefined {
+  return singleProxies.find(({ program }) => program === (cause?.of === 'line' ? cause.program : 'haproxy'));
+}
+
+/** On the host of a node that can lead, the only proxy dies with that leader. */
+function warnOfSharedHost(found: Found, subject: Subject): Found[] {
+  const { configuration, files } = subject;
+  const proxy = findProxy(found, subject);
+  const node = configuration.nodes.find(({ name, tags }) => !tags.nofailover && proxy?.nodes?.includes(name));
+  if (!proxy || !node || !files) return [];
+  const [title, host] = [programTitle(proxy.program), describeHost(files, node.name)];
+  const symptom = { when: ['host-lost'], unless: ['standby-gone'] } as const;
+  return [
+    {
+      of: `the host of ${title}`,
+      title: `The only ${title} dies with a database node`,
+      severity: 'no-failover',
+      text: `the only ${title} runs on ${host}: writes stay down while that host is dead`,
+      cause: found.cause,
+      symptoms: [
+        { harm: 'outage', ...symptom, lastsUntilHeal: true },
+        ...(['hang', 'unanswered', 'read-outage'] as const).map((harm) => ({ harm, ...symptom })),
+      ],
+      rulesOut: 'rto',
+      rulesOutIn: symptom.when,
+      rulesOutUnless: symptom.unless,
+      fix: toFix(`run a second ${title} on another host, behind a virtual IP or in the applications' list of hosts`),
+    },
+  ];
+}
+
+function weighRestart(found: Found, subject: Subject): Found {
+  const [proxy, { rtoMs }] = [findProxy(found, subject), subject.objectives];
   if (!proxy || rtoMs === undefined || (proxy.downMs ?? Infinity) <= rtoMs) return found;
   const title = programTitle(proxy.program);
   const restart = `give ${title} a systemd unit with \`Restart=on-failure\` and a short \`RestartSec\`, or \`restart: always\` in Compose, and put that file beside the others`;

@@ -44,7 +44,8 @@ function measureWeakness(node: string, { situations }: Failure, stack: Stack, { 
   const programs = (situations.includes('leader-site-lost') && ofSite) || listProgramsOnMachine(node, stack.layout);
   const advertised = listAdvertisedMembers(membersOf(stack.programs));
   const hasWholeDcs = advertised.length > 0 && advertised.every((host) => programs.includes(host));
-  return programs.length + (hasWholeDcs ? 1000 : 0);
+  const hasOnlyProxy = configuration.singleProxies?.some(({ nodes }) => nodes?.includes(node)) ?? false;
+  return programs.length + (hasWholeDcs || hasOnlyProxy ? 1000 : 0);
 }
 
 /** Returns the node whose failure does most harm; undefined where they are all alike. */

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { planAudit } from '../../audit/plan/plan.js';
 import { objectivesOf } from '../../audit/findings/objectives.js';
+import { auditFolder } from '../../cli/audit/testing/follow-steps.js';
 import type { Source } from '../../cluster/source/source.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { describeGap } from '../../deployment/sources/ansible/doubts.js';
@@ -18,6 +19,7 @@ import { formatBlock } from '../../deployment/answer-block.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
 import { findForegone } from '../../verdict/report/result/before-run.js';
+import { replace, writeWithUnit } from '../testing/sample.js';
 import { listDifferencesToStore } from '../weigh/open-guesses.js';
 
 type Tree = Record<string, string>;
@@ -161,6 +163,93 @@ describe('a document with the settings of a proxy', () => {
     ['a stated route', answer(files, 'cluster:\n  writes: leader\n'), 0],
   ])('beside %s is asked about or not', async ([, tree, count]) => {
     expect((await prepare(tree)).questions).toHaveLength(count);
+  });
+});
+
+describe('a lone file of a proxy', () => {
+  const CLUSTER = nodes(THREE_MEMBERS);
+  const ON_DB2 = { ...CLUSTER, 'haproxy.cfg': proxy().replace('*:5000', '192.0.2.12:5000') };
+  const POOLER_ON_DB2 = pooler('host=lb port=5000').replace('listen_addr = *', 'listen_addr = 192.0.2.12');
+  const inFolders = Object.entries(CLUSTER).map(([name, text]) => [name.replace('.', '/patroni.'), text] as const);
+  const members = [1, 2, 3].map((number) => `192.0.2.2${number}: [etcd]`);
+
+  it('asks nothing if it points to no node', async () => {
+    expect(await prepare({ ...CLUSTER, 'haproxy.cfg': proxy() })).toMatchObject({ verdict: 'open', questions: [] });
+  });
+
+  it.for<[string, Tree, string]>([
+    ["binds a node's address", ON_DB2, 'HAProxy'],
+    ["lies in a node's folder", { ...Object.fromEntries(inFolders), 'db2/haproxy.cfg': proxy() }, 'HAProxy'],
+    [
+      'reaches one node on the loopback',
+      { ...CLUSTER, 'haproxy.cfg': proxy((number) => (number === 2 ? '127.0.0.1' : `192.0.2.1${number}`)) },
+      'HAProxy',
+    ],
+    [
+      "listens on a node's address",
+      { ...CLUSTER, 'haproxy.cfg': proxy(), 'pgbouncer.ini': POOLER_ON_DB2 },
+      'PgBouncer',
+    ],
+  ])('that %s is one question without a fix', async ([, files, title]) => {
+    const { verdict, questions, warnings, rows } = await prepare(files);
+    expect(verdict).toBe('inconclusive');
+    expect(rows.join()).toContain(`${title}?`);
+    expect(questions.map(({ text }) => text)).toEqual([expect.stringContaining(`missed with ${title} only on db2`)]);
+    expect(warnings.filter(({ text }) => text.includes('runs on db2')).flatMap(({ fix }) => fix ?? [])).toEqual([]);
+  });
+
+  it('asks nothing about a failure that the host survives', async () => {
+    expect((await prepare(ON_DB2, { scenario: 'switchover' })).questions).toEqual([]);
+  });
+
+  it('is one answer of an audit', async () => {
+    const folder = writeTree({});
+    writeWithUnit(folder, { change: replace('*:5000', '192.0.2.12:5000', 'haproxy.cfg') });
+    const { stdout } = await auditFolder([folder]);
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain('Settle it with 1 answer.');
+  });
+
+  it('asks nothing about a node that never leads', async () => {
+    const files = { ...ON_DB2, 'db2.yml': `${node(2, THREE_MEMBERS)}tags: { nofailover: true }\n` };
+    expect(await prepare(files)).toMatchObject({ verdict: 'open', questions: [] });
+  });
+
+  it.for([
+    ['fail', ['db1: [patroni]', 'db2: [patroni, haproxy]', 'db3: [patroni]']],
+    ['open', ['db1: [patroni, haproxy]', 'db2: [patroni, haproxy]', 'db3: [patroni, haproxy]']],
+    ['open', ['db1: [patroni]', 'db2: [patroni]', 'db3: [patroni]', 'lb: [haproxy]']],
+  ] as const)('is decided by the answer: %s with %j', async ([expected, lines]) => {
+    const { verdict, questions, stack } = await prepare(answer(ON_DB2, hosts(...lines, ...members)));
+    expect({ verdict, questions }).toEqual({ verdict: expected, questions: [] });
+    expect(stack.firstLeader === 'patroni2').toBe(expected === 'fail');
+  });
+
+  it('stays open in a stack file', async () => {
+    const changes = await listDifferencesToStore(await readInput({ paths: [writeTree(ON_DB2)] }));
+    expect(changes.filter(({ kind }) => kind === 'assumed')).toMatchObject([{ name: 'haproxy' }]);
+  });
+});
+
+describe('a script that copies a node', () => {
+  const withScript = (switches: string): Tree =>
+    Object.fromEntries(
+      Object.entries(nodes(THREE_MEMBERS)).map(([name, text]) => [
+        name,
+        `${text.replace('use_pg_rewind: true', switches)}  create_replica_methods: [own]\n  own: { command: /copy }\n`,
+      ]),
+    );
+  const AFTER_REWIND = withScript('use_pg_rewind: true, remove_data_directory_on_rewind_failure: true');
+  const ALWAYS = withScript('remove_data_directory_on_diverged_timelines: true');
+
+  it.for<[string, Tree, string, string]>([
+    ['behind pg_rewind', AFTER_REWIND, 'leader-kill', 'open'],
+    ['behind pg_rewind', AFTER_REWIND, 'switchover', 'inconclusive'],
+    ['in place of pg_rewind', ALWAYS, 'leader-kill', 'inconclusive'],
+  ])('%s is left to the run or asked about at once', async ([, files, scenario, expected]) => {
+    const { verdict, doubts } = await prepare(files, { scenario });
+    expect(verdict).toBe(expected);
+    expect(doubts).toMatchObject([{ affects: ['integrity'] }]);
+    expect(doubts[0]?.unlessRewound).toBe(expected === 'open' || undefined);
   });
 });
 

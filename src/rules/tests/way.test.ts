@@ -707,7 +707,10 @@ describe('the walk of a write', () => {
     });
     const imported = await importWithDefaults({ hosts: await readHosts(hosts, {}) });
     const warnings = await wayWarnings({ stack: await parseImported(imported, {}), imported });
-    expect(warnings).toMatchObject([{ about: 'single-proxy', severity: 'outage', rulesOut: undefined }]);
+    expect(warnings).toMatchObject([
+      { about: 'single-proxy', text: expect.stringContaining('runs on db1') as string, rulesOutIn: ['host-lost'] },
+      { about: 'single-proxy', severity: 'outage', rulesOut: undefined },
+    ]);
   }, 30_000);
 
   it('finds the fixed node of a stack without programs', async () => {

@@ -187,10 +187,14 @@ function keepChoices(stack: Stack, { stack: chosen, ownStack }: Input): Stack {
 function restOnGuess(warning: Warning, subject: string, outcomes: readonly Outcome[], list: ListFailures): Warning {
   const decides = ({ warnings, standard }: Outcome): boolean =>
     warnings.some(
-      (one) => one.about === warning.about && OBJECTIVES.some((name) => wouldFail(one, name, standard, list(standard))),
+      (one) =>
+        one.about === warning.about &&
+        one.of === warning.of &&
+        OBJECTIVES.some((name) => wouldFail(one, name, standard, list(standard))),
     );
   const deciding = outcomes.filter(decides);
-  const isElsewhere = ({ warnings }: Outcome): boolean => warnings.some(({ about }) => about === warning.about);
+  const isElsewhere = ({ warnings }: Outcome): boolean =>
+    warnings.some(({ about, of }) => about === warning.about && of === warning.of);
   if (warning.restsOn || !outcomes[0] || !deciding.includes(outcomes[0]) || outcomes.every(isElsewhere)) return warning;
   const restsOn = { subject, assumed: outcomes[0].value, option: CLUSTER_OPTION };
   return { ...warning, restsOn, fix: undefined, whyNoFix: `It rests on a guess about ${subject}.` };

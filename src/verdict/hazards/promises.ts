@@ -92,8 +92,11 @@ export interface Configuration {
   addressNeedsDcs?: boolean | undefined;
   /** Absent where applications connect to PostgreSQL itself, or nothing tells. */
   entrance?: Entrance | undefined;
-  /** Those of which the files show one, without a virtual IP. `downMs`: until it is restarted, if the files tell. */
-  singleProxies?: readonly { program: ProxyName; downMs: number | undefined }[] | undefined;
+  /**
+   * Those of which the files show one, without a virtual IP. `downMs`: until it is restarted, if the files tell. `nodes`:
+   * the Patroni nodes on its host.
+   */
+  singleProxies?: readonly { program: ProxyName; downMs: number | undefined; nodes?: readonly string[] }[] | undefined;
   /** The longest that the proxy keeps sessions at a leader whose host is silent. */
   leaderDropMs?: number | undefined;
   /** The judge's upper bound of the write outage when the leader's host dies. */

@@ -1,6 +1,6 @@
 import { UsageError } from '../../../core/errors.js';
 import { isIP } from 'node:net';
-import { LOOPBACK } from '../../../cluster/source/addresses.js';
+import { LOOPBACK, parseHost } from '../../../cluster/source/addresses.js';
 import type { Instance } from '../../deployment.js';
 import type { Setting } from '../../../cluster/source/edit.js';
 import { openDeployedFiles } from '../../../cluster/source/file-system.js';
@@ -34,6 +34,8 @@ export interface HaproxyDeployment {
   instances: HaproxyInstance[];
   /** The hosts on which a stack file has a balancer that no file describes. */
   withoutFile?: string[];
+  /** The node that the only file points to, where HAProxy is assumed to have a host of its own. */
+  likelyNode?: string | undefined;
   /** What makes the twin's release behave as the user's. */
   settings?: SettingOverrides;
 }
@@ -140,7 +142,24 @@ export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
     const locate = (line: number): Setting => ({ of: 'line', program: 'haproxy', ...fileLineOf(proxy.source, line) });
     return { host, launch, isCopy, config: { file: proxy.source, placed, binds, locate } };
   });
-  return { instances, settings: settingsForRelease(nodes.releases) };
+  return { instances, likelyNode: noteLikelyNode(all, loading), settings: settingsForRelease(nodes.releases) };
+}
+
+/** Returns the node on whose host a lone file seems to run: it lies in its folder, or has its address as its own. */
+function noteLikelyNode([only, second]: readonly Placement[], { hosts, findings }: Surroundings): string | undefined {
+  if (!only || second || only.host.origin.kind !== 'assumption' || hosts.network.isTrial) return undefined;
+  const isLocalServer = ({ host }: { host: string }): boolean => parseHost(host) === LOOPBACK;
+  const node = [
+    ...only.binds.map(({ host }) => hosts.at(host)),
+    ...only.source.write.servers.filter(isLocalServer).map(({ name }) => hosts.namedIn(name)),
+    hosts.namedByPath(only.launch.files[0]?.path ?? ''),
+  ].find((host) => host !== undefined && hosts.nodes.includes(host));
+  if (node === undefined || hosts.nodes.includes(only.host.value)) return undefined;
+  findings.assume('host of HAProxy', 'one of its own, although its file points to a node', {
+    kind: 'premise',
+    guess: 'haproxy',
+  });
+  return node;
 }
 
 /** A host of the virtual IP whose programs no source lists is assumed to have the HAProxy of its peers. */

@@ -181,7 +181,9 @@ function placeSources(sources: readonly PgbouncerSource[], context: Context): Pl
     ...given.map((one) => (one === model && copies[0] ? { ...one, owner: one.host.value } : one)),
     ...copies,
   ];
-  if (placed.some(({ host }) => host.origin.kind === 'assumption'))
+  // One file on a node may be that node's copy of a file that all nodes have.
+  const isLoneOnNode = placed.length === 1 && !model.launch.host && !stated && nodes.includes(model.host.value);
+  if (isLoneOnNode || placed.some(({ host }) => host.origin.kind === 'assumption'))
     findings.assume("PgBouncer's hosts", model.where, { kind: 'premise', guess: 'pgbouncer', option: '--ssh HOSTS' });
   return model.launch.host
     ? placed

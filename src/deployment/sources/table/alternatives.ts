@@ -1,4 +1,5 @@
 import { isDcs } from '../../../cluster/components/dcs-models.js';
+import { PROXY_NAMES, type ProxyName } from '../../../cluster/components/router-models.js';
 import { useOf } from '../../../cluster/components/haproxy/listeners.js';
 import { applyFacts, CLUSTER_OPTION, ENTRY_OPTION, NODES_OPTION } from '../../../cluster/source/facts.js';
 import type { Source } from '../../../cluster/source/source.js';
@@ -59,6 +60,12 @@ export const GUESSES: readonly Unknown[] = [
     },
     describe: describeAny,
   },
+  ...PROXY_NAMES.map((program): Unknown => ({
+    option: CLUSTER_OPTION,
+    guess: { subjects: [program], subject: `the hosts of ${nameProgram(program)}` },
+    listValues: (imported) => listProxyLayouts(program, imported),
+    describe: describeAny,
+  })),
   {
     option: ENTRY_OPTION,
     guess: { subjects: ['entry'], subject: 'the program that applications connect to' },
@@ -101,7 +108,6 @@ function listDcsLayouts(imported: ImportedStack): ReturnType<Unknown['listValues
     const further = [2, 3].map((number) => ({ name: `${first.program}-host${number}`, programs: [first] }));
     if (members.length === 1) layouts.push([...hosts, ...further]);
   }
-  const hasNode = ({ programs }: TableHost): boolean => programs.some(({ program }) => program === 'patroni');
   const apart = hosts.filter((host) => !hasNode(host)).flatMap(({ programs }) => programs.filter(isMember));
   // Members seldom run on the nodes if one has a host of its own, and neither does a single one with a name of its own.
   if (members.length > 1 && apart.every(({ isGuess }) => isGuess)) {
@@ -116,11 +122,44 @@ function listDcsLayouts(imported: ImportedStack): ReturnType<Unknown['listValues
     const count = layout.flatMap(({ programs }) => programs.filter(isMember)).length;
     const some = besides.length < count ? `, ${besides.length} of them` : '';
     const where = besides.length === 0 ? ' apart from the nodes' : `${some} on ${formatList(besides)}`;
-    const stated = layout.map(({ name, programs }) => ({ name, programs: programs.map(({ program }) => program) }));
     return {
       value: plural(count, `${nameProgram(first.program)} member`) + where,
-      source: applyFacts(imported.source, { stated: { hosts: stated.filter(({ programs }) => programs[0]) } }),
+      source: stateHosts(layout, imported),
     };
   });
   return [...new Map(values.map((one) => [one.value, one])).values()];
+}
+
+/** A proxy with one file that points to a node: the table as it is, on that node alone, and on every node. */
+function listProxyLayouts(program: ProxyName, imported: ImportedStack): ReturnType<Unknown['listValues']> {
+  const { haproxy, pgbouncer } = imported.deployment;
+  const { hosts } = tabulateImport(imported);
+  const [proxy, second] = hosts.flatMap(({ programs }) => programs.filter((one) => one.program === program));
+  const likely = program === 'haproxy' ? haproxy.likelyNode : pgbouncer.instances[0]?.host.value;
+  const nodes = hosts.filter(hasNode);
+  const owner = nodes.find(({ programs }) => programs.some(({ id }) => id === likely));
+  if (!proxy || second || !owner) return [];
+  const move = (takers: readonly TableHost[]): Source => {
+    const place = (host: TableHost): TableHost => ({
+      ...host,
+      programs: [...host.programs.filter((one) => one !== proxy), ...(takers.includes(host) ? [proxy] : [])],
+    });
+    return stateHosts(hosts.map(place), imported);
+  };
+  const title = nameProgram(program);
+  return [
+    ...(owner.programs.includes(proxy) ? [] : [{ value: `${title} on a host of its own`, source: imported.source }]),
+    { value: `${title} only on ${owner.name}`, source: move([owner]) },
+    { value: `${title} on every node`, source: move(nodes) },
+  ];
+}
+
+function hasNode({ programs }: TableHost): boolean {
+  return programs.some(({ program }) => program === 'patroni');
+}
+
+/** Returns the source with the answer that the cluster has these hosts. */
+function stateHosts(layout: readonly TableHost[], { source }: ImportedStack): Source {
+  const hosts = layout.map(({ name, programs }) => ({ name, programs: programs.map(({ program }) => program) }));
+  return applyFacts(source, { stated: { hosts: hosts.filter(({ programs }) => programs[0]) } });
 }

@@ -119,6 +119,8 @@ function isGuessed({ program, host }: Host['programs'][number], ids: readonly st
   }
   if (!imported) return hasGuess(from, program);
   const { haproxy, pgbouncer, virtualIp } = deployment;
+  // Its file tells this host, but not that there is no other.
+  if (program === 'pgbouncer' && pgbouncer.instances.length === 1 && hasGuess(from, program)) return true;
   const instance = [
     ...haproxy.instances,
     ...pgbouncer.instances,
