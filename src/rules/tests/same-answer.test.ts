@@ -19,7 +19,7 @@ import { frozenLeader, leaderKill } from '../../verdict/judge/testing/cases.js';
 import { objectivesOf } from '../../audit/findings/objectives.js';
 import { planAudit } from '../../audit/plan/plan.js';
 import { CASES, type Case } from '../testing/cases.js';
-import { above, drop, OBJECTIVES, replace, writeCluster, type Variation } from '../testing/sample.js';
+import { above, drop, OBJECTIVES, replace, writeCluster, writeWithUnit, type Variation } from '../testing/sample.js';
 
 /** A run in which all went well, so that only the files can stand against a pass. */
 const FLAWLESS = leaderKill().events();
@@ -67,7 +67,7 @@ it.each(ONE_OF_EACH)('%s gets the same answer from run as from the audit', async
   const { objectives = OBJECTIVES, rulesOut } = variation;
   const other = OF_OTHER_FAILURES[name];
   const verdict = (rulesOut ?? other) ? 'fail' : UNDECIDED.includes(name) ? 'inconclusive' : 'pass';
-  const input = await readInput(writeCluster(createFolder(), variation));
+  const input = await readInput(writeWithUnit(createFolder(), variation));
   const answers = objectivesOf(await planAudit(input, objectives), [], true);
   const isOpen = answers.some(({ untested }) => untested !== undefined);
   expect(answers.some(({ state }) => state === 'missed') ? 'fail' : isOpen ? 'inconclusive' : 'pass').toBe(
