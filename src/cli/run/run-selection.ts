@@ -1,11 +1,11 @@
 import { withExecutor } from '../../commands/campaign/executor.js';
 import { planBatches } from '../../commands/campaign/queue/choose-workers.js';
-import { resolveChoices } from '../../commands/request/choices.js';
 import type { Execution } from '../../commands/request/parts.js';
 import type { Request } from '../../commands/request/request.js';
 import type { JobContext, JobListener } from '../../run/jobs/job.js';
 import { prepareJobs, type FileJob, type JobChoices } from '../../run/jobs/prepare.js';
 import { ACCEPTANCE } from '../../scenario/file/acceptance-schema.js';
+import { readChoices } from './read-choices.js';
 import { log } from './run-progress.js';
 
 /** From the scenarios that `run` was asked for to their runs, with or without `--against`. */
@@ -22,7 +22,7 @@ export async function prepareSelection(
   { stack, target }: Request,
   { attach, attachTo, out, seed, tag }: SelectionOptions,
 ): Promise<{ choices: JobChoices; jobs: FileJob[] }> {
-  const choices = { ...(await resolveChoices(stack, { log, attach, attachTo })), out, seed };
+  const choices = { ...(await readChoices(stack, selection.selected[0], { log, attach, attachTo })), out, seed };
   return { choices, jobs: await prepareApplying(selection, { ...choices, awaitsCluster: target !== undefined }, tag) };
 }
 

@@ -19,6 +19,7 @@ import { formatJson } from '../json-output.js';
 import type { RunFlags } from '../run/attach-option.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import { describeForegone } from '../run/foregone.js';
+import { readChoices } from '../run/read-choices.js';
 import { printMessage, terminalWidth, useColor } from '../run/screen.js';
 import { hasDefaultsOfPatroni, summarizeConfig } from '../run/config-summary.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
@@ -68,7 +69,7 @@ export async function validateCommand({
 }: ValidateOptions): Promise<CommandResult> {
   let exitCode: ExitCode = ExitCode.pass;
   const lines: string[] = [];
-  const choices = await resolveChoices(options, {
+  const choices = await readChoices(options, files[0], {
     log: printMessage,
     check: async (imported, stack) => {
       const { checkProxies } = await import('../../deployment/sources/check-proxies.js');

@@ -16,7 +16,7 @@ import { loadTopology } from '../../cluster/topology/topology.js';
 import type { Input } from '../../deployment/input/input.js';
 import { hideInSet } from '../../scenario/file/mask.js';
 
-interface ResolveOptions extends Pick<ReadOptions, 'check'> {
+interface ResolveOptions extends Pick<ReadOptions, 'check' | 'lookahead'> {
   log?: ((line: string) => void) | undefined;
   /** The run takes the stack of `up`, which always has one address for applications. */
   attach?: boolean | undefined;
@@ -117,7 +117,7 @@ async function consultRules(scenario: Scenario, own: Input | undefined, userOpti
 async function readStack(
   paths: readonly string[],
   chosen: Choices,
-  { log = () => undefined, check }: ResolveOptions,
+  { log = () => undefined, check, lookahead }: ResolveOptions,
 ): Promise<Input & { isImported: boolean }> {
   const missing = paths.find((one) => !existsSync(one));
   if (missing !== undefined)
@@ -137,7 +137,7 @@ async function readStack(
   const { readConfig } = await import('../../deployment/input/read-config.js');
   const { provideReleases } = await import('../../deployment/input/provide-releases.js');
   const provide: Provide = (packages) => provideReleases(packages, log);
-  return { ...(await readConfig(paths, { chosen, provide, log, check }, asStackFile)), isImported: true };
+  return { ...(await readConfig(paths, { chosen, provide, log, check, lookahead }, asStackFile)), isImported: true };
 }
 
 function refuseBoth(one: string, other: string): never {

@@ -1,4 +1,5 @@
 import { UsageError } from '../../core/errors.js';
+import { RefusalWithLookahead } from '../lookahead.js';
 import { ANSWERS_FILE, isAnswerable } from './answers.js';
 
 /** The answers that are no file. */
@@ -26,5 +27,6 @@ export function addSteps(error: unknown, given: { answersFile?: string }): unkno
   ];
   if (steps.length === 0) return error;
   const hint = [error.hint, ...steps].filter(Boolean).join('\n');
-  return new UsageError(error.message, { code: error.code, hint, cause: error });
+  const lookaheads = error instanceof RefusalWithLookahead ? error.lookaheads : [];
+  return new RefusalWithLookahead(error.message, { code: error.code, hint, cause: error }, lookaheads);
 }

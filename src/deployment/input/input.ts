@@ -54,6 +54,8 @@ export interface Input {
   whyNoAddress?: string | undefined;
   /** The untested parts with these names leave no objective undecided. */
   accepted?: Readonly<Record<string, string>> | undefined;
+  /** The user is about to replace its templates by the deployed files, which settles all that is assumed or unread. */
+  awaitsFiles?: true;
   stackFile?: { path: string; text: string };
   files?: FileList | undefined;
   /** The real path of the first folder that was given. */

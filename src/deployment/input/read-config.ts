@@ -5,6 +5,7 @@ import { readUserText } from '../../core/user-text.js';
 import type { Chosen } from '../../scenario/file/load.js';
 import { hasKeysOf } from '../../scenario/file/other-file.js';
 import { readStackInput } from '../../scenario/file/stack-file.js';
+import type { Lookahead } from '../lookahead.js';
 import { findSources } from '../sources/folder/find-sources.js';
 import { describeUnused, summarizeUnused } from '../sources/folder/ledger.js';
 import { applySubstitutes, importStack, type ImportedStack, type Sources } from '../sources/import-stack.js';
@@ -13,6 +14,7 @@ import { addAnswers } from './answers.js';
 import { addSteps } from './config-steps.js';
 import type { Input, Stack } from './input.js';
 import { listPlaces } from './list-places.js';
+import { omitFile, refuseDrafts } from './refuse-drafts.js';
 import { findSubstitutes, type Provide } from './substitutes.js';
 import { checkOwnHaproxy, chooseReleases } from '../sources/check-own-haproxy.js';
 
@@ -23,15 +25,19 @@ export interface ReadOptions {
   log: (line: string) => void;
   /** Checks the import, and may refuse it. By default, HAProxy checks the user's files. */
   check?: ((imported: ImportedStack, stack: Stack) => Promise<void>) | undefined;
+  /** Reads on behind a refusal, only to learn the next questions. */
+  lookahead?: Lookahead | undefined;
 }
 
 /** Imports a cluster, with the nearest releases where its own cannot be had. @throws as importStack and parseImported */
 export async function importCluster(
   sources: Sources,
-  { chosen, provide }: Omit<ReadOptions, 'log'>,
+  { chosen, provide, lookahead }: Omit<ReadOptions, 'log'>,
 ): Promise<{ imported: ImportedStack; stack: Stack }> {
   const exact = await importStack({ ...sources, packages: chosen });
   const stack = await parseImported(exact, sources);
+  // A refusal must not wait for a download.
+  if (lookahead) return { imported: exact, stack };
   const imported = await applySubstitutes(exact, await findSubstitutes(stack, chosen, provide));
   return { imported, stack: imported === exact ? stack : await parseImported(imported, sources) };
 }
@@ -46,20 +52,21 @@ export async function readConfig(
   options: ReadOptions,
   asStackFile?: UsageError,
 ): Promise<Input> {
-  const given = await addAnswers({ paths }, options.log);
+  const { lookahead } = options;
+  const given = await addAnswers({ paths, cluster: lookahead?.cluster }, options.log);
   const { sources, unused } = await findSources({ ...given, pathOption: '--config' }).catch(async (error: unknown) => {
     throw asStackFile && (await looksLikeOurs(paths[0] ?? '')) ? asStackFile : addSteps(error, given);
   });
   if (sources.stack !== undefined) return readStackInput(sources.stack);
   for (const line of summarizeUnused(unused)) options.log(line);
   const differences = [...(sources.differences ?? []), ...unused.map(describeUnused)];
-  const { imported, stack } = await importCluster({ ...given, ...sources, differences }, options).catch(
-    (error: unknown) => {
-      throw addSteps(error, given);
-    },
-  );
+  const all = { ...given, ...sources, differences };
+  const read = lookahead?.without === undefined ? all : omitFile(all, lookahead.without);
+  const { imported, stack } = await importCluster(read, options).catch(async (error: unknown) => {
+    throw (await refuseDrafts(error, read, given.answersFile)) ?? addSteps(error, given);
+  });
   if (options.check) await options.check(imported, stack);
-  else
+  else if (!lookahead)
     for (const { why } of await checkOwnHaproxy(imported, chooseReleases(stack, options.chosen), options.log))
       options.log(why);
   const places = listPlaces(imported, stack);
@@ -68,6 +75,7 @@ export async function readConfig(
     imported,
     running: imported.running,
     answersFile: given.answersFile,
+    ...(lookahead?.without !== undefined && { awaitsFiles: true }),
   };
 }
 

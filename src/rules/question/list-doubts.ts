@@ -24,6 +24,8 @@ import { NO_DEVICE } from '../kinds/units.js';
 /** Returns what the twin leaves out or assumes, as far as it can change the answer to the question. */
 export function listFileDoubts(question: Question): FileDoubt[] {
   const { untested = [] } = question.standard;
+  const outlastsFiles = ({ kind }: Untested): boolean => kind !== 'assumed' && kind !== 'unread';
+  if (question.input.awaitsFiles) return listOfParts(untested.filter(outlastsFiles), question);
   const isAsked = ({ isGuess }: Untested): boolean => !!isGuess && !!question.input.imported;
   const guesses = untested.filter((one) => isAsked(one) && one.option !== CLUSTER_OPTION);
   return [

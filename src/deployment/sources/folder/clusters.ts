@@ -2,6 +2,7 @@ import { dirname, relative } from 'node:path';
 import { isNode } from '../../programs/patroni/detect.js';
 import { identityOf, nodesIn } from '../../programs/patroni/directory.js';
 import { keysOf } from '../../file-forms.js';
+import { RefusalWithLookahead, type Lookahead } from '../../lookahead.js';
 import { placeholderIn } from '../../../cluster/source/placeholders.js';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
@@ -83,8 +84,8 @@ export function oneCluster(all: readonly Node[], scope: string | undefined, give
   if (odd === 0 || (odd === 1 && nodes.length > 2 && lieAlike)) return nodes;
   const choices =
     strangers > 0
-      ? [...byScope.keys()].map((name) => [...given.roots, '--cluster', name])
-      : [...byFolder.keys()].map((folder) => chooseFolder(folder, [...byFolder.keys()], given));
+      ? [...byScope.keys()].map((cluster) => ({ paths: given.roots, cluster }))
+      : [...byFolder.keys()].map((folder) => ({ paths: chooseFolder(folder, [...byFolder.keys()], given) }));
   throw severalClusters(choices, strangers > 0 ? ['--cluster', '--patroni'] : ['--patroni']);
 }
 
@@ -104,8 +105,12 @@ function chooseFolder(folder: string, all: readonly string[], { paths }: Given):
   return paths.filter((path) => isBelow(path, folder) && !inner.some((other) => isBelow(path, other)));
 }
 
-function severalClusters(choices: readonly (readonly string[])[], advises: readonly string[]): UsageError {
-  const rows = choices.map((words) => `  ${words.map(shellQuoted).join(' ')}`);
+function severalClusters(choices: readonly Lookahead[], advises: readonly string[]): UsageError {
+  const lookaheads = choices.map(({ paths = [], cluster }) => {
+    const words = [...paths, ...(cluster === undefined ? [] : ['--cluster', cluster])];
+    return { paths, cluster, choice: words.map(shellQuoted).join(' ') };
+  });
+  const rows = lookaheads.map(({ choice }) => `  ${choice}`);
   const more = rows.length > MOST_LISTED ? [`  and ${rows.length - MOST_LISTED} more`] : [];
   const hint = [
     'Give one of these lines in place of the folder.',
@@ -116,7 +121,8 @@ function severalClusters(choices: readonly (readonly string[])[], advises: reado
     ...rows.slice(0, MOST_LISTED),
     ...more,
   ];
-  return new UsageError(lines.join('\n  '), { code: 'TWO_CLUSTERS', hint, advises });
+  const options = { code: 'TWO_CLUSTERS', hint, advises };
+  return new RefusalWithLookahead(lines.join('\n  '), options, lookaheads.slice(0, MOST_LISTED));
 }
 
 function literal(values: readonly (string | undefined)[]): string | undefined {

@@ -21,6 +21,11 @@ type Deployed = Project['deployed'];
 const isNode = ({ program }: Launch): boolean => program === 'patroni';
 const isConfig = (file: SourceFile): boolean => classifyFile(file) === 'config';
 
+/** `--patroni` also takes a pg_hba.conf or a unit, which adds to a node's configuration and does not replace it. */
+export function isNodeConfig(path: string): boolean {
+  return classifyFile({ path, text: '' }) === 'config';
+}
+
 /** Whether the project lacks a program's file, or has a doubt that this file would answer. */
 export function lacksFile({ launches, differences, unconfigured }: Deployed, program: Launch['program']): boolean {
   return (

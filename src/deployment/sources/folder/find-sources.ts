@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
 import { PROGRAM_KINDS } from '../../registry.js';
-import { classifyFile } from '../../../cluster/components/patroni/source/node-section.js';
 import type { Launch } from '../../../cluster/source/source.js';
 import type { Change } from '../../../cluster/topology/changes.js';
 import { EnvironmentError, UsageError, type Advice } from '../../../core/errors.js';
@@ -19,7 +18,7 @@ import { offerNodeFiles } from './offer-files.js';
 import { isPlainTemplate } from './drafts.js';
 import { describeUnreadPatroni, findUnreadDynamicConfig } from './unread-patroni.js';
 import { isFile } from './walk.js';
-import { describeMisfit, dropPrograms, fillNodes, lacksFile, printNodeFiles } from './fill-gaps.js';
+import { describeMisfit, dropPrograms, fillNodes, isNodeConfig, lacksFile, printNodeFiles } from './fill-gaps.js';
 import { LooseChoice } from './loose-files.js';
 import { listEditFiles } from '../../programs/patroni/config-edits.js';
 import { isHaproxy } from '../../programs/haproxy/loose-file.js';
@@ -217,11 +216,6 @@ async function askTools(
     project: { ...project, deployed: kept, used },
     rest: { ...options, ...given, patroni: undefined, cluster: undefined },
   };
-}
-
-/** `--patroni` also takes a pg_hba.conf or a unit, which adds to a node's configuration and does not replace it. */
-function isNodeConfig(path: string): boolean {
-  return classifyFile({ path, text: '' }) === 'config';
 }
 
 /** A program's option replaces what the project deploys. A file that is only named fills a gap, if there is one. */

@@ -23,6 +23,7 @@ import {
   type TakenFile,
 } from './file-list.js';
 import type { FileOptions, FoundSources } from './find-sources.js';
+import { isNodeConfig } from './fill-gaps.js';
 import { findReferencedFiles } from './referenced-files.js';
 import type { Candidate } from './survey.js';
 import { isFile } from './walk.js';
@@ -61,7 +62,8 @@ export class LooseChoice {
       const option = (OPTIONS as Partial<Record<string, string>>)[kind];
       const isGivenToo = this.given(kind as FileKind).length > 0;
       const takes = takesDrafts ? 'drafts' : isGivenToo ? 'named' : 'plain-templates';
-      if (option === undefined || !isGivenToo) return readWhole(withoutDrafts(own, takes, this.leave));
+      if (option === undefined || !isGivenToo)
+        return readWhole(withoutDrafts(isGivenToo ? this.omitReplaced(own) : own, takes, this.leave));
       for (const file of own) this.leave(file, `${option} names another`);
       return Promise.resolve([]);
     };
@@ -88,7 +90,8 @@ export class LooseChoice {
   /** Also returns the other files, without those that lie nearer to another cluster. */
   private async chooseNodes(all: readonly Candidate[]) {
     const { url, cluster } = this.options;
-    const own = all.filter(({ kind }) => kind === 'patroni');
+    const files = all.filter(({ kind }) => kind === 'patroni');
+    const own = this.given('patroni').some(isNodeConfig) ? this.omitReplaced(files) : files;
     const hasOthers = url !== undefined || this.given('patroni').length > 0;
     const takesDrafts = !hasOthers && own.every(({ draft }) => draft !== undefined);
     const whole = await readWhole(withoutDrafts(own, takesDrafts ? 'drafts' : 'named', this.leave));
@@ -109,6 +112,13 @@ export class LooseChoice {
     ];
     for (const file of new Set(strangers)) this.leave(file, 'of another cluster');
     return { nodes, files: others.filter(isOurs), takesDrafts };
+  }
+
+  /** Leaves the templates and examples of a program whose deployed files an option names. */
+  private omitReplaced(files: readonly Candidate[]): Candidate[] {
+    const replaced = files.filter(({ draft, isNamed }) => draft !== undefined && !isNamed);
+    for (const file of replaced) this.leave(file, 'an option names another');
+    return files.filter((file) => !replaced.includes(file));
   }
 
   private async takeVariables(
