@@ -30,7 +30,7 @@ export interface Answer {
 type Followed = Answer & Pick<Cell, 'afterFix'>;
 
 /** One mistake, which replaces `from` with `to` in the files that match `file`. */
-interface Mistake extends Omit<Answer, 'verdict'> {
+interface Mistake extends Omit<Answer, 'verdict'>, Pick<Followed, 'afterFix'> {
   file: RegExp;
   from: string | RegExp;
   to: string;
@@ -85,7 +85,7 @@ export function listCells(table: Readonly<Record<string, Setup>>): Cell[] {
       verdict: 'fail',
       outage: one.outage,
       line: one.line ?? { file: one.file, text: one.to },
-      afterFix: sound['leader-kill'].verdict,
+      afterFix: one.afterFix ?? sound['leader-kill'].verdict,
     })),
     ...Object.entries(tight).map(([scenario, answer]): Cell => ({
       ...shared,

@@ -39,7 +39,8 @@ const TABLE: Readonly<Record<string, Setup>> = {
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_FAILSAFE,
     },
-    mistake: { file: /patroni\.yml/, from: 'ttl: 30', to: 'ttl: 50', outage: [40, 54.5] },
+    // The fix is so near the limit that the hosts of etcd, which one file does not tell, become a question.
+    mistake: { file: /patroni\.yml/, from: 'ttl: 30', to: 'ttl: 50', outage: [40, 54.5], afterFix: 'inconclusive' },
   },
   'compose-variables': {
     limit: '--rto 30s',

@@ -56,7 +56,7 @@ const ADD_UP = new Set(
   (
     'allow-faults-on background-script data drills env-file extension faults haproxy locale map matrix only patroni ' +
     'route running ssh suites versions via etcd keepalived vip-manager accept accept-file with-fix inventory pgbouncer ' +
-    'extra-vars config set'
+    'extra-vars config set site'
   ).split(' '),
 );
 

@@ -14,7 +14,7 @@ import { versionProblems } from './versions.js';
 interface StackNames extends CustomParts {
   topology: string;
   profile: string;
-  scope?: string | undefined;
+  clusterName?: string | undefined;
   replication?: ReplicationMode | undefined;
   settings?: SettingOverrides;
   routes?: readonly string[] | undefined;
@@ -38,7 +38,7 @@ export async function resolveStack(named: StackNames & WrittenPassThrough & Writ
   if (problem !== null) throw new UsageError(problem, { code: 'SETTINGS_REFUSED' });
   // The user's own etcd runs with the timers of its files, whatever a profile says.
   const timers = timersOf(membersOf(named.programs).flatMap((one) => (one.isWhole ? [one.settings] : [])));
-  const { scope } = named;
+  const { clusterName: scope } = named;
   return { topology: scope === undefined ? topology : { ...topology, scope }, settings: { ...settings, ...timers } };
 }
 

@@ -37,7 +37,7 @@ describe('a run whose outage did not end by itself', () => {
   it('has no length in its chart, or in the totals of an index', () => {
     const draw = (one: typeof sound) =>
       renderHtml(one, events) + toHtml(indexPage([{ path: 'a', hasReport: false, result: one }]));
-    expect(draw(result).match(/<b>at least 20\.7 s<\/b>|; at least 20\.7 s measured</g)).toHaveLength(2);
+    expect(draw(result).match(/<b>at least 20\.7\ss<\/b>/g)).toHaveLength(2);
     expect(draw(sound)).not.toContain('at least 20.7 s');
   });
 });

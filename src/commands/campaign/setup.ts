@@ -18,7 +18,7 @@ export function summarizeSetup({
     .filter(({ routine }) => !routine)
     .toSorted((a, b) => Number(isHarmless(a)) - Number(isHarmless(b)));
   return {
-    ...(stack.scope !== undefined && { scope: stack.scope }),
+    ...(stack.clusterName !== undefined && { scope: stack.clusterName }),
     nodes: membersAt(topology.services).length,
     ...(dcs && { dcs: { title: dcs.model.title, members: dcs.members } }),
     router: topology.routes[route]?.router ?? route,

@@ -21,9 +21,9 @@ async function loadEdited(input: Input, edits: readonly Edit[]): Promise<Input> 
   const { source, deployment } = input.imported;
   const imported = await importSource(editSource(source, edits, deployment));
   // Options may have chosen the twin's packages.
-  const { suite, versions, patroniSource, changes, scope, nodeNames } = input.stack;
+  const { suite, versions, patroniSource, changes, clusterName, nodeNames } = input.stack;
   const stack = await checkedStack(
-    { ...imported.stack, suite, versions, patroniSource, changes, scope, nodeNames },
+    { ...imported.stack, suite, versions, patroniSource, changes, clusterName, nodeNames },
     '',
   );
   // Without any file of a node, only the twin can take a node's setting.

@@ -34,7 +34,7 @@ export function renderStack(imported: ImportedStack, command: string): string {
   ];
   const comment = lines.map((line) => `# ${masked(line).replaceAll(/\s+/g, ' ')}\n`).join('');
   const document = new Document({
-    scope: scope !== undefined && masked(scope) === scope ? scope : undefined,
+    clusterName: scope !== undefined && masked(scope) === scope ? scope : undefined,
     nodeNames: nameNodes({ stack, members: members.filter(({ name }) => masked(name) === name) }),
     ...stack,
     changes: stack.changes?.map((one) => JSON.parse(masked(JSON.stringify(one))) as unknown),

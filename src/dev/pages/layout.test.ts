@@ -89,7 +89,7 @@ const PAGES: Readonly<Record<string, () => Document | Promise<Document>>> = {
   },
   'a matrix of releases': () =>
     matrixPage(suiteMatrix((['bookworm', 'trixie', 'forky'] as const).map((suite) => ({ suite, runs: listRuns() })))),
-  'a game day': () => auditPage(storedJson('c45e3fa0', 'drill/drill.json') as AuditResult),
+  'a game day': () => auditPage({ ...(storedJson('a6696469', 'drill/drill.json') as AuditResult), leftOut: [] }),
   'an audit': async () => auditPage(await auditStatically({ change: drop('failsafe_mode') })),
 };
 

@@ -86,7 +86,7 @@ const plainSchema = z.strictObject({
         .optional()
         .meta({ readOnly: true })
         .describe('The lines of those files that a report can name.'),
-      scope: z
+      clusterName: z
         .string()
         .regex(SCOPE, 'expected letters, digits, _, . and -')
         .optional()

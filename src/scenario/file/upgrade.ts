@@ -54,7 +54,7 @@ function upgradeFilterRemark(stored: unknown): unknown {
   if (!Array.isArray(untested) || !Array.isArray(changes) || !untested.some(isFilterRemark)) return stored;
   return {
     ...stored,
-    stack: { ...stack, changes: [...changes, ...untested.filter(isFilterRemark).map(toFilterChange)] },
+    stack: { ...stack, changes: [...(changes as unknown[]), ...untested.filter(isFilterRemark).map(toFilterChange)] },
     filesSay: { ...filesSay, untested: untested.filter((one) => !isFilterRemark(one)) },
   };
 }

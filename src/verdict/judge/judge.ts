@@ -159,7 +159,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(untestedVersions && { untestedVersions }),
     ...(restart && { restart }),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
-    ...(scenario.stack.scope !== undefined && { scope: scenario.stack.scope }),
+    ...(scenario.stack.clusterName !== undefined && { scope: scenario.stack.clusterName }),
     ...(scenario.stack.nodeNames && { nodeNames: scenario.stack.nodeNames }),
     ...(scenario.userOptions && { userOptions: scenario.userOptions }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),

@@ -4,11 +4,15 @@ import { askWorstCase, FAULT_MS, timeOutage, type Timing } from '../../judge/tes
 
 const ask = (rtoMs: number, timing: Timing, events = timeOutage(timing).events(), more = {}) =>
   judge(askWorstCase(rtoMs, timing, more), events);
-const findVerdict = ({ checks }) => checks.find(({ name }) => name === 'write-outage').verdict;
-const findWorstS = (result) => Math.round(result.outages[0].worstMs / 100) / 10;
-const findFix = ({ causes = [] }) => causes.flatMap(({ fixes = [] }) => fixes).find(({ outage }) => outage);
-const listEdits = (result) => findFix(result)?.edits.map((edit) => edit.option ?? edit.path[0]);
-const listRemarks = ({ notTested = [] }) => notTested.map(({ text }) => text);
+type Result = ReturnType<typeof ask>;
+const findVerdict = ({ checks }: Result) => checks.find(({ name }) => name === 'write-outage')?.verdict;
+const findWorstS = (result: Result) => Math.round((result.outages[0]?.worstMs ?? NaN) / 100) / 10;
+const findFix = ({ causes = [] }: Result) => causes.flatMap(({ fixes = [] }) => fixes).find(({ outage }) => outage);
+const listEdits = (result: Result) =>
+  (findFix(result)?.edits as { option?: string; path: string[] }[] | undefined)?.map(
+    (edit) => edit.option ?? edit.path[0],
+  );
+const listRemarks = ({ notTested = [] }: Result) => notTested.map(({ text }) => text);
 
 const STOP: Timing = {
   step: { fault: 'stop', target: 'leader', hold: 'until-failover' },
@@ -80,7 +84,7 @@ describe('a new leader that takes its first write long after HAProxy has admitte
     const timing = { ...late, step: SWITCHOVER.step, config: { haproxy: { fall: 1 } } };
     const result = ask(10_000, timing);
     expect(findVerdict(result)).toBe('fail');
-    expect(findFix(result)?.outage.worstMs ?? Infinity).toBeGreaterThan(11_600);
+    expect(findFix(result)?.outage?.worstMs ?? Infinity).toBeGreaterThan(11_600);
   });
 
   it('has waited for loop_wait with quorum commit and two nodes', () => {
@@ -88,7 +92,9 @@ describe('a new leader that takes its first write long after HAProxy has admitte
     const events = timeOutage(timing)
       .log(FAULT_MS + 1600, 'patroni2', 'accepting')
       .events()
-      .map((one) => (one.nodes ? { ...one, nodes: one.nodes.filter(({ name }) => name !== 'patroni3') } : one));
+      .map((one) =>
+        one.kind === 'run-start' ? { ...one, nodes: one.nodes.filter(({ name }) => name !== 'patroni3') } : one,
+      );
     const result = ask(10_000, timing, events);
     expect(result.causes[0].timeSpent.map(({ timer }) => timer)).toContain('quorum-change');
     expect(listEdits(result)).toContain('loop_wait');
