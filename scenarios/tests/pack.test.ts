@@ -50,6 +50,8 @@ describe('npm pack', () => {
     ).toEqual([
       'compose/examples/failover-tests/failover.test.ts',
       'compose/examples/failover-tests/orders.test.ts',
+      'reports/example/report.md',
+      'reports/example/summary.png',
       'src/cli/launcher.js',
     ]);
   });
