@@ -1,6 +1,7 @@
-import { traitsOf } from '../../scenario/faults/registry.js';
+import { findFailureMode } from '../../scenario/file/departures.js';
 import { isFault, singleSteps, type SingleStep } from '../../scenario/file/steps.js';
 import { stepTraits } from '../../scenario/steps/registry.js';
+import { KEY_EXPIRES } from '../../verdict/model/timers.js';
 import type { Campaign } from './campaign.js';
 import type { PlannedCell } from './matrix.js';
 import { missingRounds } from './schedule.js';
@@ -33,7 +34,8 @@ export function estimateRoundMs(
     const { until } = stepTraits(step).hold ?? {};
     if (until === undefined) return 0;
     if (typeof until !== 'string') return until.ms;
-    const expires = singleSteps([step]).some((one) => isFault(one) && traitsOf(one.step).nodeSilent);
+    const modes = singleSteps([step]).map((one) => isFault(one) && findFailureMode(one.step, settings));
+    const expires = KEY_EXPIRES.some((mode) => modes.includes(mode));
     return HANDOVER_MS + (expires ? 1000 * settings.ttl - loopMs / 2 : 0);
   };
   const stepsMs = scenario.steps.reduce(

@@ -34,6 +34,13 @@ it.each([
   expect((await chooseWorkers(given, { count, stacks: [] }, measure)).workers).toBe(workers);
 });
 
+it('counts the expiry of the key for a leader that is cut off, and not for one that is shut down', async () => {
+  const names = ['leader-stop', 'patroni-kill', 'leader-network-loss', 'etcd-quorum-loss'];
+  const jobs = await Promise.all(names.map((name) => prepareJob(name, { out: 'reports' })));
+  const [batch] = await planBatches({}, jobs, machine(2));
+  expect(batch?.jobs.map(({ scenario }) => scenario.name)).toEqual(names.toReversed());
+});
+
 it('runs the longest first, and last what needs the machine for itself', async () => {
   const names = ['pgbouncer-kill', 'switchover', 'leader-kill'];
   const jobs = await Promise.all(names.map((name) => prepareJob(name, { out: 'reports' })));
