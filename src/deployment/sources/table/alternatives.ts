@@ -135,7 +135,7 @@ function listProxyLayouts(program: ProxyName, imported: ImportedStack): ReturnTy
   const { haproxy, pgbouncer } = imported.deployment;
   const { hosts } = tabulateImport(imported);
   const [proxy, second] = hosts.flatMap(({ programs }) => programs.filter((one) => one.program === program));
-  const likely = program === 'haproxy' ? haproxy.likelyNode : pgbouncer.instances[0]?.host.value;
+  const likely = { haproxy: haproxy.likelyNode, pgbouncer: pgbouncer.instances[0]?.host.value }[program];
   const nodes = hosts.filter(hasNode);
   const owner = nodes.find(({ programs }) => programs.some(({ id }) => id === likely));
   if (!proxy || second || !owner) return [];

@@ -119,14 +119,15 @@ function isGuessed({ program, host }: Host['programs'][number], ids: readonly st
   }
   if (!imported) return hasGuess(from, program);
   const { haproxy, pgbouncer, virtualIp } = deployment;
-  // Its file tells this host, but not that there is no other.
-  if (program === 'pgbouncer' && pgbouncer.instances.length === 1 && hasGuess(from, program)) return true;
-  const instance = [
+  const instances = [
     ...haproxy.instances,
     ...pgbouncer.instances,
     ...virtualIp.keepalived,
     ...virtualIp.vipManager,
-  ].find((one) => one.launch.program === program && one.host.value === host);
+  ].filter(({ launch }) => launch.program === program);
+  // A lone file tells this host, but not that there is no other.
+  if (instances.length === 1 && hasGuess(from, program)) return true;
+  const instance = instances.find((one) => one.host.value === host);
   return (instance?.host.origin.kind ?? 'assumption') === 'assumption';
 }
 
