@@ -1,11 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="patroni-chaos" tests="22" failures="0" errors="0" skipped="0" time="42.406">
-  <testsuite name="leader-kill" tests="22" failures="0" errors="0" skipped="0" time="42.406" timestamp="2027-01-08T15:31:40">
+<testsuites name="patroni-chaos" tests="22" failures="0" errors="0" skipped="0" time="45.836">
+  <testsuite name="leader-kill" tests="22" failures="0" errors="0" skipped="0" time="45.836" timestamp="2027-01-09T14:11:13">
     <properties>
       <property name="verdict" value="pass"/>
-      <property name="seed" value="492547"/>
+      <property name="seed" value="543144"/>
       <property name="profile" value="production"/>
-      <property name="write-outages" value="23.9 s"/>
+      <property name="write-outages" value="24.1 s"/>
       <property name="version.patroni" value="4.0.7"/>
       <property name="version.postgresql" value="17.12"/>
       <property name="version.etcd" value="3.5.16"/>
@@ -38,30 +38,30 @@
       <property name="setting.db2 tags.nosync" value="false"/>
       <property name="setting.db3 tags.nofailover" value="false"/>
       <property name="setting.db3 tags.nosync" value="false"/>
-      <property name="harnessVersion" value="0.16.0"/>
+      <property name="harnessVersion" value="0.17.0"/>
     </properties>
-    <testcase name="write-outage" classname="leader-kill" time="1.928"/>
-    <testcase name="never-answered" classname="leader-kill" time="1.928"/>
-    <testcase name="read-outage" classname="leader-kill" time="1.928"/>
-    <testcase name="lost-writes" classname="leader-kill" time="1.928"/>
-    <testcase name="stale-writes" classname="leader-kill" time="1.928"/>
-    <testcase name="routed-split-brain" classname="leader-kill" time="1.928"/>
-    <testcase name="misroutes" classname="leader-kill" time="1.928"/>
-    <testcase name="leader" classname="leader-kill" time="1.928"/>
-    <testcase name="timeline" classname="leader-kill" time="1.928"/>
-    <testcase name="rejoin" classname="leader-kill" time="1.928"/>
-    <testcase name="configuration" classname="leader-kill" time="1.928"/>
-    <testcase name="duplicated-writes" classname="leader-kill" time="1.928"/>
-    <testcase name="unexpected-writes" classname="leader-kill" time="1.928"/>
-    <testcase name="read-routing" classname="leader-kill" time="1.928"/>
-    <testcase name="convergence" classname="leader-kill" time="1.928"/>
-    <testcase name="nothing-left-behind" classname="leader-kill" time="1.928"/>
-    <testcase name="baseline" classname="leader-kill" time="1.928"/>
-    <testcase name="fault-effective" classname="leader-kill" time="1.928"/>
-    <testcase name="observation" classname="leader-kill" time="1.928"/>
-    <testcase name="harness-health" classname="leader-kill" time="1.928"/>
-    <testcase name="harness-load" classname="leader-kill" time="1.928"/>
-    <testcase name="machine" classname="leader-kill" time="1.928"/>
-    <system-out>PASS leader-kill: Writes were down for 23.9 s. Your limit is 45 s.&#10;&#10;  ✓ write outage  at worst 31.3 s, calculated from the timers&#10;  ✓ lost writes   0 of 968   limit 0&#10;  ✓ split-brain   none&#10;  · reads         never down&#10;  ✓ old leader    replaced by db3; back 1.83 s after the heal, by pg_rewind&#10;&#10;Not tested  Frozen connections: we added filter trace quiet (haproxy.cfg:16).&#10;Report      reports/leader-kill/20270108T153140Z-492547/report.html</system-out>
+    <testcase name="write-outage" classname="leader-kill" time="2.083"/>
+    <testcase name="never-answered" classname="leader-kill" time="2.083"/>
+    <testcase name="read-outage" classname="leader-kill" time="2.083"/>
+    <testcase name="lost-writes" classname="leader-kill" time="2.083"/>
+    <testcase name="stale-writes" classname="leader-kill" time="2.083"/>
+    <testcase name="routed-split-brain" classname="leader-kill" time="2.083"/>
+    <testcase name="misroutes" classname="leader-kill" time="2.083"/>
+    <testcase name="leader" classname="leader-kill" time="2.083"/>
+    <testcase name="timeline" classname="leader-kill" time="2.083"/>
+    <testcase name="rejoin" classname="leader-kill" time="2.083"/>
+    <testcase name="configuration" classname="leader-kill" time="2.083"/>
+    <testcase name="duplicated-writes" classname="leader-kill" time="2.083"/>
+    <testcase name="unexpected-writes" classname="leader-kill" time="2.083"/>
+    <testcase name="read-routing" classname="leader-kill" time="2.083"/>
+    <testcase name="convergence" classname="leader-kill" time="2.083"/>
+    <testcase name="nothing-left-behind" classname="leader-kill" time="2.083"/>
+    <testcase name="baseline" classname="leader-kill" time="2.083"/>
+    <testcase name="fault-effective" classname="leader-kill" time="2.083"/>
+    <testcase name="observation" classname="leader-kill" time="2.083"/>
+    <testcase name="harness-health" classname="leader-kill" time="2.083"/>
+    <testcase name="harness-load" classname="leader-kill" time="2.083"/>
+    <testcase name="machine" classname="leader-kill" time="2.083"/>
+    <system-out>PASS leader-kill: Writes were down for 24.1 s. Your limit is 45 s.&#10;&#10;  ✓ write outage  at worst 31.3 s, calculated from the timers&#10;  ✓ lost writes   0 of 1,052   limit 0&#10;  ✓ split-brain   none&#10;  · reads         never down&#10;  ✓ old leader    replaced by db3; back 2.61 s after the heal, by pg_rewind&#10;&#10;Report   reports/leader-kill/latest/report.html</system-out>
   </testsuite>
 </testsuites>

@@ -7,9 +7,8 @@ import type { RunResult } from '../../verdict/explain/run-result.js';
 
 it('the example report can be replayed, and its reads outlast the leader', async () => {
   const { stdout } = await replayCommand(join(packageRoot(), 'reports', 'example'), { json: true });
-  const { checks, timings } = JSON.parse(stdout) as RunResult;
-  // Until a release renews the example, its pass as a whole may be retracted.
-  expect(new Set(checks.map(({ verdict }) => verdict))).toEqual(new Set(['pass']));
+  const { verdict, timings } = JSON.parse(stdout) as RunResult;
+  expect(verdict).toBe('pass');
   expect(timings.readOutage).toBeNull();
 });
 
