@@ -26,6 +26,7 @@ import { listUntestedParts } from '../rules/weigh/untested.js';
 import { assumedWayOf } from './plan/assumed-way.js';
 import { DEFAULT_SUBJECT, verdictOf } from './findings/verdict.js';
 import { namesOfPlace } from '../targets/place.js';
+import { estimateRoundMs } from '../commands/campaign/estimate.js';
 import { addForecast, sortByWarnings } from './plan/forecast.js';
 import type { FoundRun } from '../verdict/report/run-index/run-index.js';
 import { describeRun } from '../verdict/report/several-runs.js';
@@ -163,7 +164,10 @@ export class Audit {
     const early = isParallel && known.hasTwinFor(foreseen) ? await this.rehearsalTask(foreseen) : [];
     const repeats = known.hasTwinFor(foreseen) ? [known.drillsToRepeat(foreseen).length] : [];
     const later = known.hasTwinFor(foreseen) && !isParallel ? [1, ...repeats] : repeats;
-    const drills = await this.drillTasks(sortByWarnings(known.plan.drills, known.plan.warnings));
+    const tasks = await this.drillTasks();
+    const lengthsMs = new Map(tasks.map((task) => [task.key, estimateRoundMs(task, true)]));
+    const order = sortByWarnings(known.plan.drills, known.plan.warnings, lengthsMs);
+    const drills = order.flatMap(({ name }) => tasks.filter(({ key }) => key === name));
     await runStage('drills', [...drills, ...early], { ...context, later });
     for (const { name, state } of context.isFutile() ? known.drills : []) {
       if (state === 'not-run') known.endings.set(name, { refusal: NO_CLUSTER });

@@ -97,3 +97,10 @@ it('runs the drills of warnings first', async () => {
   for (const name of ['patroni-freeze', 'postmaster-kill'])
     expect(names.indexOf(name)).toBeLessThan(names.indexOf('switchover'));
 });
+
+it('runs the longest first where no warning decides', async () => {
+  const { drills } = await planWith(all());
+  const lengthsMs = new Map(Object.entries({ switchover: 20_000, 'etcd-quorum-loss': 60_000 }));
+  const [first, second] = sortByWarnings(drills, [], lengthsMs);
+  expect([first?.name, second?.name]).toEqual(['etcd-quorum-loss', 'switchover']);
+});

@@ -101,8 +101,12 @@ export function addForecast(objective: ObjectiveOutcome, plan: Plan): ObjectiveO
   return { ...objective, forecast };
 }
 
-/** Puts the drills first that are certain to show a warning, and then those that suit one best. */
-export function sortByWarnings(drills: readonly Drill[], warnings: readonly Warning[]): Drill[] {
+/** Puts the drills first that are certain to show a warning, then those that suit one best, then the longest. */
+export function sortByWarnings(
+  drills: readonly Drill[],
+  warnings: readonly Warning[],
+  lengthsMs: ReadonlyMap<string, number> = new Map(),
+): Drill[] {
   const known = warnings.filter(({ isGuess }) => !isGuess);
   const rank = (drill: Drill): number => {
     if (known.some(({ symptoms }) => symptoms?.some((symptom) => isExpectedIn(drill, symptom)))) return 0;
@@ -110,13 +114,14 @@ export function sortByWarnings(drills: readonly Drill[], warnings: readonly Warn
     if (pointing.some(({ rulesOut }) => rulesOut)) return 0;
     return pointing.length > 0 ? 1 : 2;
   };
-  // The harshest take longest, and fill several twins best if they come early. The first finding should come soon, though.
+  const lengthOf = ({ name }: Drill): number => lengthsMs.get(name) ?? 0;
+  // The longest fill several twins best if they come early. The first finding should come soon, though.
   const certain = drills.filter((drill) => rank(drill) === 0);
   return [
     ...certain,
     ...drills
       .filter((drill) => rank(drill) > 0)
       .toReversed()
-      .toSorted((a, b) => rank(a) - rank(b)),
+      .toSorted((a, b) => rank(a) - rank(b) || lengthOf(b) - lengthOf(a)),
   ];
 }
