@@ -101,6 +101,6 @@ it('stops before the fault, and sends no more requests, if the service does not 
   const service = { ...(await describeShop('no-database')), stored: undefined, startTimeout: '10s' };
   const { exitCode, output, result, folder } = await run('elsewhere', { clients: [service] }, ['--allow-commands']);
   const received = readFileSync(join(folder, 'logs', 'client-no-database.log'), 'utf8').match(/stored elsewhere/g);
-  expect([exitCode, received?.length, result.faults], output).toEqual([3, 11, []]);
-  expect(output).toMatch(/Another database may have received 11 requests[^]*DATABASE_URL/);
+  expect([exitCode, received?.length, result.faults], output).toEqual([3, 8, []]);
+  expect(output).toMatch(/Another database may have received 8 requests[^]*DATABASE_URL/);
 });
