@@ -2,6 +2,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
+import { requireConfig } from '../request/require-config.js';
 import { checkOutRevision, findRevision } from './revision.js';
 
 /** The configuration before a change. */
@@ -28,11 +29,7 @@ const INVALID = { code: 'BASE_INVALID' };
 
 /** Finds what `--against` names. `paths` are those of `--config`. @throws UsageError `BASE_INVALID` */
 export async function findBase(name: string, paths: readonly string[]): Promise<Base> {
-  const missing = paths.find((path) => !existsSync(path));
-  if (missing !== undefined)
-    throw new UsageError(`expected your configuration as a file or a folder, got ${missing}, which is not there`, {
-      code: 'FILE_MISSING',
-    });
+  requireConfig(paths);
   if (!existsSync(name)) return checkOutRevision(name, paths);
   if (await findRevision(name, '.'))
     throw new UsageError(`--against: ${name} is both a git revision and a path`, {

@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { formatSetPair } from '../../cluster/components/patroni/further-settings.js';
 import { settingLabel, type SettingOverrides } from '../../cluster/components/settings.js';
 import { UsageError } from '../../core/errors.js';
@@ -14,6 +14,7 @@ import type { ReadOptions } from '../../deployment/input/read-config.js';
 import type { Provide } from '../../deployment/input/substitutes.js';
 import { loadTopology } from '../../cluster/topology/topology.js';
 import type { Input } from '../../deployment/input/input.js';
+import { requireConfig } from './require-config.js';
 import { hideInSet } from '../../scenario/file/mask.js';
 
 interface ResolveOptions extends Pick<ReadOptions, 'check' | 'lookahead'> {
@@ -119,11 +120,7 @@ async function readStack(
   chosen: Choices,
   { log = () => undefined, check, lookahead }: ResolveOptions,
 ): Promise<Input & { isImported: boolean }> {
-  const missing = paths.find((one) => !existsSync(one));
-  if (missing !== undefined)
-    throw new UsageError(`expected your configuration as a file or a folder, got ${missing}, which is not there`, {
-      code: 'FILE_MISSING',
-    });
+  requireConfig(paths);
   const [path = ''] = paths;
   let asStackFile: UsageError | undefined;
   if (paths.length === 1 && !statSync(path).isDirectory()) {

@@ -1,3 +1,4 @@
+import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import { isPooler } from '../../cluster/topology/programs/program.js';
 import { runsElsewhere } from '../../cluster/topology/project.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
@@ -14,7 +15,6 @@ import { findUnmetNeed } from './needs.js';
 import { findFailoverWaitMs, holdMs } from './durations.js';
 import { isLasting } from '../../scenario/file/worst-case.js';
 
-const OF_PROXY: readonly string[] = ['haproxy', 'pgbouncer'];
 /** The leader gets ahead of its replicas for no longer than wal_sender_timeout. */
 const LONGEST_DIVERGENCE_MS = 60_000;
 const MAY_FAIL_OVER = { leader: 'any', timeline: 'any', lostWrites: { sync: 0, async: 'bounded' } } as const;
@@ -122,6 +122,6 @@ export function outlastRtoOnCluster({ acceptance, steps }: Scenario, { configura
   const [step, other] = listFaults(steps);
   if (!acceptance || !step || other || !(step.hold instanceof Duration)) return;
   const moreMs = holdMs(configuration, objectives) - step.hold.ms;
-  if (moreMs > 0 && (isLasting(step) || acceptance.needs.some((need) => OF_PROXY.includes(need))))
+  if (moreMs > 0 && (isLasting(step) || PROXY_NAMES.some((proxy) => acceptance.needs.includes(proxy))))
     steps.splice(1, 0, stepSchema.parse({ wait: lasting(moreMs).text, whileDown: true }));
 }

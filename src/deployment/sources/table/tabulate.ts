@@ -55,10 +55,11 @@ function numberNamesakes(hosts: readonly TableHost[]): TableHost[] {
 function tabulateHost(placed: Host['programs'], understood: Understood): TableHost {
   const { topology, nameNode, imported } = understood;
   const ids = placed.map(({ host }) => host);
+  const dcs = findDcs(topology.services)?.model.name ?? 'dcs';
   const known = nameHost(ids, understood);
-  const name = known ?? ids[0]?.replace('dcs', findDcs(topology.services)?.model.name ?? 'dcs') ?? '';
+  const name = known ?? ids[0]?.replace('dcs', dcs) ?? '';
   const programs = placed.map(({ program, host }): TableHost['programs'][number] => ({
-    program: program === 'dcs' ? (findDcs(topology.services)?.model.name ?? program) : program,
+    program: program === 'dcs' ? dcs : program,
     id: host,
     ...(program === 'patroni' && nameNode(host) !== name && { member: nameNode(host) }),
     ...(isGuessed({ program, host }, ids, understood) && { isGuess: true }),
