@@ -57,7 +57,7 @@ it('shows a mistake once another node leads, and takes its fix while it runs', (
   return withTwin(stack, async ({ engine, docker, cluster, shell, signal }) => {
     const [old, next] = [nodeOf(cluster, 'patroni1'), nodeOf(cluster, 'patroni2')];
     await post(restOf(next), '/failover', '{"candidate": "patroni2"}', 60_000);
-    const situation = { layout, node: old.name, leader: next.name };
+    const situation = { layout, node: old, leader: next };
     await expect
       .poll(async () => explainLog(await lastLogLines(docker, old.ref.id, 300), situation), SOON)
       .toMatchObject({ text: 'pg_hba of patroni2 does not let patroni1 replicate' });

@@ -9,7 +9,7 @@ import { isAnswerable } from '../deployment/input/answers.js';
 import { writeTree } from '../deployment/sources/testing/write-tree.js';
 import { findScenario } from '../scenario/file/find.js';
 import { loadToRun } from '../scenario/file/to-run.js';
-import { judge } from '../verdict/judge/judge.js';
+import { judgeNamed as judge } from '../verdict/judge/testing/judge-named.js';
 import { leaderKill } from '../verdict/judge/testing/cases.js';
 import { describeFate } from '../verdict/report/changes.js';
 import { renderMarkdown } from '../verdict/report/run-document.js';

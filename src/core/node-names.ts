@@ -1,77 +1,46 @@
 /**
- * A test cluster calls its nodes patroni1, patroni2 and so on, and so do histories and logs. People read and type the
- * names of their own files. This file translates, and each text must pass it only once: a user's patroni2 may be our
- * patroni1.
+ * A stack file has the keys patroni1, patroni2 and so on for its nodes, and so has Compose. The running cluster has the
+ * names of the user's members (cluster/topology/member-names.ts), and so has all that a run records.
  */
 
-/** The user's name for each node, by ours. Undefined where they are the same. */
+/** The name of each member, by the key of its node. Undefined where they are the same. */
 export type NodeNames = Readonly<Record<string, string>> | undefined;
 
 /** A scope that a test cluster can have. It stands in YAML, in keys of the DCS and in commands. */
 export const SCOPE = /^[a-z\d]\w*(?:[.-]\w+)*$/i;
 
-/** One of our numbered names, unless it is part of a path or of a longer name. HAProxy logs `postgres_rw/patroni1`. */
-const OUR_NAME = /(?:(?<![\w/.-])|(?<=\bpostgres_r[wo]\/))[a-z]+\d(?![\w/]|[.-]\w)/g;
-
 /** The names that a test cluster may give to its other containers. */
-const OTHER_SERVICE = /^(etcd|consul|zookeeper|dcs|proxy|haproxy|pgbouncer)\d$/;
+const OTHER_SERVICE = /^((etcd|consul|zookeeper|dcs|proxy|haproxy|pgbouncer)\d?|subscriber)$/;
 
-/** Names `count` nodes after the members that they stand for. No two containers get the same name. */
-export function assignNodeNames(members: readonly { node: string; name: string }[], count: number): NodeNames {
+/** Returns a name that can stand in haproxy.cfg, in a command and in the name of a file: `node 2` becomes `node-2`. */
+export function toSafeName(name: string): string {
+  return name.replaceAll(/[^\w.-]+/g, '-').replaceAll(/^[.-]+|-+$/g, '');
+}
+
+/** Makes each name safe, and gives no two containers the same one. */
+export function toSafeNames(written: NonNullable<NodeNames>): Record<string, string> {
   const names: Record<string, string> = {};
-  for (let number = 1; number <= count; number += 1) {
-    const name = members.find(({ node }) => node === `patroni${number}`)?.name ?? `node ${number}`;
-    names[`patroni${number}`] = Object.values(names).includes(name) ? `${name} (node ${number})` : name;
+  for (const [key, name] of Object.entries(written)) {
+    const [safe, numbered] = [toSafeName(name), key.replace('patroni', 'node-')];
+    names[key] = safe === '' || Object.values(names).includes(safe) ? toSafeName(`${safe} ${numbered}`) : safe;
   }
-  if (Object.entries(names).every(([node, name]) => node === name)) return undefined;
-  for (const name of Object.values(names)) if (OTHER_SERVICE.test(name)) names[name] = `service ${name}`;
+  for (const name of Object.values(names)) if (OTHER_SERVICE.test(name)) names[name] ??= `service-${name}`;
   return names;
 }
 
-/** Returns the user's name for one of our nodes. */
-export function showNode(node: string, names: NodeNames): string {
-  return names && Object.hasOwn(names, node) ? (names[node] ?? node) : node;
+/** Names `count` nodes after the members that they stand for. */
+export function assignNodeNames(members: readonly { node: string; name: string }[], count: number): NodeNames {
+  const keys = Array.from({ length: count }, (_none, index) => `patroni${index + 1}`);
+  const pairs = keys.map((key) => [key, members.find(({ node }) => node === key)?.name ?? ''] as const);
+  return pairs.every(([key, name]) => key === name) ? undefined : toSafeNames(Object.fromEntries(pairs));
 }
 
-/** "pg1 is patroni1, pg2 is patroni2", for the places that keep our names. */
-export function formatNodeNames(names: NonNullable<NodeNames>): string {
-  return Object.entries(names)
-    .map(([node, name]) => `${name} is ${node}`)
-    .join(', ');
+/** Returns the name of the node with that key. Any other word stays as it is. */
+export function nameNode(key: string, names: NodeNames): string {
+  return names && Object.hasOwn(names, key) ? (names[key] ?? key) : key;
 }
 
-/** Returns a text of ours with the user's name for each node. */
-export function showNodesIn(text: string, names: NodeNames): string {
-  return names ? text.replaceAll(OUR_NAME, (node) => showNode(node, names)) : text;
-}
-
-/** The same for all texts and keys of plain data, except below the keys that `isKept` picks. */
-export function showNodesInData<Data>(
-  data: Data,
-  names: NodeNames,
-  isKept: (key: string, parent: object) => boolean = () => false,
-): Data {
-  const show = (value: unknown): unknown => {
-    if (typeof value === 'string') return showNodesIn(value, names);
-    if (Array.isArray(value)) return value.map(show);
-    if (typeof value !== 'object' || value === null) return value;
-    const entries = Object.entries(value).map(([key, one]: [string, unknown]) => [
-      showNodesIn(key, names),
-      isKept(key, value) ? one : show(one),
-    ]);
-    return Object.fromEntries(entries);
-  };
-  return names ? (show(data) as Data) : data;
-}
-
-/**
- * Returns our name for a name that the user has typed. Any other word stays as it is, so our own names work too. Only
- * if the user's names are like ours, one of ours could be misread, and the result is undefined.
- */
-export function resolveNode(typed: string, names: NodeNames): string | undefined {
-  const pairs = Object.entries(names ?? {});
-  const [node] = pairs.find(([, name]) => name === typed) ?? [];
-  if (node !== undefined) return node;
-  const isAmbiguous = pairs.some(([own, name]) => own !== name && /^patroni\d$/.test(name));
-  return isAmbiguous && pairs.some(([own]) => own === typed) ? undefined : typed;
+/** Returns the key that a node of a running cluster has in its stack, which is also its service in Compose. */
+export function findKey({ name, key }: { name: string; key?: string | undefined }): string {
+  return key ?? name;
 }

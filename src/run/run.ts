@@ -53,7 +53,6 @@ import { createAimer } from './steps/aim.js';
 import { VerdictFollower } from './steps/follow-verdict.js';
 import { maskScenario } from '../scenario/file/mask.js';
 import { awaitLateOutage } from './load/late-outage.js';
-import { showNodesIn } from '../core/node-names.js';
 import { rememberCluster } from './stack/kept-cluster.js';
 import { maskMessage } from '../core/secrets/mask.js';
 
@@ -95,7 +94,6 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const known = { startedAt: startedAt.toISOString(), seed: options.seed };
   const result = { ...judge(maskScenario(options.scenario), recorder.events, packageVersion()), ...known };
   const failure = weighNoCluster(ended, result.verdict);
-  if (failure) failure.message = showNodesIn(failure.message, result.nodeNames);
   // A full disk must not hide the verdict.
   const unwritten = await writeReports(directory, result, recorder.events, options.reproduce).then(
     () => null,
@@ -104,7 +102,7 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const kept = options.keep && run.cluster && { keptCluster: run.cluster };
   if (kept) {
     const command = options.reproduce ?? `a run of ${options.scenario.name}`;
-    rememberCluster({ cluster: kept.keptCluster, nodeNames: result.nodeNames, startedAt: known.startedAt, command });
+    rememberCluster({ cluster: kept.keptCluster, startedAt: known.startedAt, command });
   }
   return { result, events: recorder.events, directory: directory.path, failure: failure ?? unwritten, ...kept };
 }

@@ -5,6 +5,7 @@ import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { upgradeHistory } from '../../../src/history/upgrade.js';
 import type { HistoryEvent } from '../../../src/history/events.js';
 import type { Probed } from '../support/prober/probe.js';
+import { upgradeRun } from '../../../src/run/output/upgrade-run.js';
 
 /** A real run of one cell, with all its events. */
 export interface StoredRun {
@@ -30,5 +31,5 @@ export function writeStoredRun(cell: string, run: StoredRun): void {
 export function readStoredRun(cell: string): StoredRun {
   const run = JSON.parse(brotliDecompressSync(readFileSync(`${locateStored(cell)}.json.br`)).toString()) as StoredRun;
   for (const [index, event] of run.events.entries()) event.id = index + 1;
-  return { ...run, events: upgradeHistory(run.events) };
+  return { ...run, events: upgradeRun(run.scenario, upgradeHistory(run.events)).events };
 }

@@ -15,7 +15,6 @@ import type { Proof } from '../runbook/proof.js';
 import { quoteLog, withUsersNames } from './users-names.js';
 import { forecastMisses, rankByNeed } from '../plan/forecast.js';
 import { REPAIR_ARCHIVE } from '../../verdict/measure/writes/archive.js';
-import { renameNodes } from '../../verdict/report/node-names.js';
 
 /** The fixes as the runbook makes them, and what the drills say of each, by its rule. */
 interface Fixes extends Pick<CombinedFixes, 'made' | 'leftOut'> {
@@ -170,7 +169,7 @@ function advise({ sign, check, drill, run }: Observation, endings: Endings): str
   if (sign === 'program-refuses') return CORRECT_LINE;
   const ending = endings.get(drill);
   const result = ending && 'runs' in ending ? ending.runs.find((one) => one.run === run)?.result : undefined;
-  return result && renameNodes(result).remedy;
+  return result && result.remedy;
 }
 
 /** What the twin's programs have said that they go on without. It misses no objective: the drills show what follows. */

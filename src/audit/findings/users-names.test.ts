@@ -7,15 +7,15 @@ const labelled = (...labels: string[]) => ({
 });
 
 it.for([
-  [['db1', 'db2'], 'db2 follows db1 by DCS member 3 and dcs.etcd3'],
-  [['patroni2', 'patroni1'], 'patroni1 follows patroni2 by DCS member 3 and dcs.etcd3'],
-  [['patroni1', 'patroni2'], 'patroni2 follows patroni1 by etcd3 and dcs.etcd3'],
-] as const)('names the nodes %j', ([labels, text]) => {
-  expect(withUsersNames('patroni2 follows patroni1 by etcd3 and dcs.etcd3', labelled(...labels))).toBe(text);
+  [['db1', 'db2'], 'by DCS member 2, DCS member 3 and dcs.etcd3'],
+  [['db1', 'etcd2'], 'by etcd2, DCS member 3 and dcs.etcd3'],
+  [['patroni1', 'patroni2'], 'by etcd2, etcd3 and dcs.etcd3'],
+] as const)('names the members of the DCS beside the nodes %j', ([labels, text]) => {
+  expect(withUsersNames('by etcd2, etcd3 and dcs.etcd3', labelled(...labels))).toBe(text);
 });
 
 it("quotes a log with the user's accounts, and without the addresses of containers", () => {
-  const line = 'server at "patroni1" (172.19.0.4), port 5432 failed: no entry for host "127.0.0.1", user "replicator"';
+  const line = 'server at "db1" (172.19.0.4), port 5432 failed: no entry for host "127.0.0.1", user "replicator"';
   expect(quoteLog(line, labelled('db1'), { replicator: 'repl' })).toBe(
     'server at "db1" (…), port … failed: no entry for host "127.0.0.1", user "repl"',
   );

@@ -1,14 +1,13 @@
 import type { Configuration } from '../../verdict/hazards/promises.js';
-import { showNodesIn } from '../../core/node-names.js';
 
-/** A run speaks of the twin. What the audit quotes of it gets the names of the user's cluster, once. */
+/** A run speaks of the twin. What the audit quotes of it gets the words for the user's cluster. */
 
+/** The twin names the members of the DCS by itself. */
 export function withUsersNames(text: string, { nodes }: Pick<Configuration, 'nodes'>): string {
   // A compose project, or a stack file without `nodeNames`, has the very names of the run.
   if (nodes.every(({ name, label }) => name === label)) return text;
-  return showNodesIn(
-    text.replaceAll(/(?<![\w.])(?:etcd|consul|zookeeper|dcs)(\d)\b/g, 'DCS member $1'),
-    Object.fromEntries(nodes.map(({ name, label }) => [name, label])),
+  return text.replaceAll(/(?<![\w.-])(?:etcd|consul|zookeeper|dcs)(\d)\b/g, (service, number: string) =>
+    nodes.some(({ label }) => label === service) ? service : `DCS member ${number}`,
   );
 }
 

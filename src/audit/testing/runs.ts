@@ -8,7 +8,7 @@ import type { NoCluster } from '../../history/no-cluster.js';
 import type { LeadProblem } from '../../history/step-stage.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { isFault, singleSteps } from '../../scenario/file/steps.js';
-import { judge } from '../../verdict/judge/judge.js';
+import { judgeNamed as judge } from '../../verdict/judge/testing/judge-named.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { history, type HistoryBuilder } from '../../verdict/judge/testing/history.js';
 import { prepareDrill, type Runnable } from '../twin/drill-job.js';

@@ -29,6 +29,7 @@ import { DRIFT_FILE, DRIFT_SCRIPT } from '../../run/rehearsal/script/drift-step.
 import { RUNBOOK_PATCH, RUNBOOK_SCRIPT } from '../../run/rehearsal/script/site.js';
 import { maskScenario } from '../../scenario/file/mask.js';
 import type { Objectives } from '../../rules/rule.js';
+import { upgradeRun } from '../../run/output/upgrade-run.js';
 
 /** A run in the directory of an audit. */
 export interface KeptRun {
@@ -212,14 +213,15 @@ async function readRun(directory: string, readLimits: () => Objectives): Promise
   const { judge } = await import('../../verdict/judge/judge.js');
   const { writeReports } = await import('../../run/output/reports.js');
   try {
-    const events = await readHistory(file('history.ndjson'));
-    const { scenario } = await loadScenarioFile(file('scenario.yaml'), { hasRun: true });
+    const { scenario, source } = await loadScenarioFile(file('scenario.yaml'), { hasRun: true });
+    const { events, ofResult } = upgradeRun(source, await readHistory(file('history.ndjson')));
     if (lacksLimits) scenario.userOptions = readLimits();
     const result = {
       ...judge(scenario, events, packageVersion()),
+      ...ofResult,
       ...(stored && { seed: stored.seed, startedAt: stored.startedAt }),
     };
-    await writeScenario({ file }, scenario);
+    if (lacksLimits) await writeScenario({ file }, scenario);
     await writeReports({ file }, result, events);
     return result;
   } catch (error) {

@@ -53,13 +53,7 @@ export async function makeReporter(
   log(`${scenario}: ${title}, ${all}${done > 0 ? `, ${done} of them made before` : ''}`);
   return {
     openView: ({ cell, plan }) =>
-      openScreen(
-        {
-          ...noPlan([scenario, cell.name, `round ${plan.round}/${runs}`].filter(Boolean).join(' ')),
-          nodeNames: cells[cell.index]?.scenario.stack.nodeNames,
-        },
-        false,
-      ),
+      openScreen(noPlan([scenario, cell.name, `round ${plan.round}/${runs}`].filter(Boolean).join(' ')), false),
     roundEnds: (cell, round) => log(progress.add(describeRound(cell, round), round)),
     repeatsBegin: (repeats) => {
       for (const [reason, some] of Map.groupBy(repeats, explainRepeat)) {

@@ -1,6 +1,5 @@
 import { wallNow } from '../../core/clock.js';
 import { ExitCode } from '../../core/errors.js';
-import { showNode } from '../../core/node-names.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { listKeptClusters, type KeptCluster } from '../../run/stack/kept-cluster.js';
 import { chooseKeptStack } from '../../run/stack/kept-stack.js';
@@ -36,26 +35,23 @@ export async function showClusterCommand(
   return { exitCode: ExitCode.pass, stdout };
 }
 
-export interface ListedCluster extends Pick<KeptCluster, 'nodeNames' | 'startedAt' | 'command'> {
+export interface ListedCluster extends Pick<KeptCluster, 'startedAt' | 'command'> {
   project: string;
   leader: string | null;
 }
 
-async function summarize(
-  engine: Engine,
-  { cluster, nodeNames, startedAt, command }: KeptCluster,
-): Promise<ListedCluster> {
+async function summarize(engine: Engine, { cluster, startedAt, command }: KeptCluster): Promise<ListedCluster> {
   const leader = await findLeader({ ...cluster, nodes: await reachPorts(engine, cluster) });
-  return { project: cluster.composeProject, leader, nodeNames, startedAt, command };
+  return { project: cluster.composeProject, leader, startedAt, command };
 }
 
 export function formatClusters(clusters: readonly ListedCluster[], nowMs: number): string {
   const last = clusters.at(-1);
   if (!last) return 'No test cluster is running. `patroni-chaos up` starts one.\n';
-  const rows = clusters.map(({ project, startedAt, leader, nodeNames, command }) => [
+  const rows = clusters.map(({ project, startedAt, leader, command }) => [
     project,
     roughly(nowMs - Date.parse(startedAt)),
-    leader === null ? 'none' : showNode(leader, nodeNames),
+    leader ?? 'none',
     command.replace(/^patroni-chaos /, ''),
   ]);
   const table = [['name', 'up for', 'leader', 'started by'], ...rows];

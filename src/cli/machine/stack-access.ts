@@ -14,7 +14,7 @@ import { reachPorts, withPublishedPorts } from '../../targets/stack/engine-tunne
 import { writeTlsFiles, type TlsFiles } from './up-tls.js';
 
 /** How to reach a cluster that was left running. */
-export interface Access extends Pick<KeptCluster, 'cluster' | 'nodeNames' | 'scenario'> {
+export interface Access extends Pick<KeptCluster, 'cluster' | 'scenario'> {
   /** By the name of their node. */
   containers: Record<string, string>;
   leader: string | null;
@@ -23,10 +23,7 @@ export interface Access extends Pick<KeptCluster, 'cluster' | 'nodeNames' | 'sce
 }
 
 /** Writes the logins of a cluster to its private folder, and looks up its containers and its leader. */
-export async function inspectAccess(
-  engine: Engine,
-  kept: Pick<KeptCluster, 'cluster' | 'nodeNames' | 'scenario'>,
-): Promise<Access> {
+export async function inspectAccess(engine: Engine, kept: Pick<KeptCluster, 'cluster' | 'scenario'>): Promise<Access> {
   const cluster = withPublishedPorts(kept.cluster);
   const passwordFile = writePasswordFile(cluster);
   const tls = writeTlsFiles(cluster, passwordFile);
@@ -35,8 +32,8 @@ export async function inspectAccess(
   return { ...kept, cluster, containers, leader, passwordFile, tls };
 }
 
-/** The document of `up --json`. As in run.json, `nodeNames` has the user's names, and the other fields have ours. */
-export function describeAccess({ cluster, nodeNames, containers, leader, passwordFile, tls }: Access): object {
+/** The document of `up --json`. */
+export function describeAccess({ cluster, containers, leader, passwordFile, tls }: Access): object {
   const nodes = cluster.nodes.map(({ name, role, ports }) => ({
     name,
     role,
@@ -44,7 +41,7 @@ export function describeAccess({ cluster, nodeNames, containers, leader, passwor
     ports: Object.fromEntries([...ports.values()].map(({ container, host, port }) => [container, `${host}:${port}`])),
   }));
   const { composeProject: project, versions } = cluster;
-  return { project, leader, ...listApplicationUrls(cluster), passwordFile, tls, versions, nodeNames, nodes };
+  return { project, leader, ...listApplicationUrls(cluster), passwordFile, tls, versions, nodes };
 }
 
 /** The application's URLs, named as in the library. The superuser's password stays in the password file. */

@@ -53,7 +53,7 @@ describe('up says how to connect', () => {
 it.each(['up', `up --config ${'folder/'.repeat(8)} --set ttl=30`])(
   "lists the cluster of %s with the user's leader",
   (words) => {
-    const cluster = { project: 'patroni-chaos-4b9a9e73', leader: 'patroni2', nodeNames: { patroni2: 'pg1' } };
+    const cluster = { project: 'patroni-chaos-4b9a9e73', leader: 'pg1' };
     const started = { startedAt: new Date(0).toISOString(), command: `patroni-chaos ${words}` };
     const text = formatClusters([{ ...cluster, ...started }], 30_000);
     expect(text.replaceAll(/\s+/g, ' ')).toContain(`patroni-chaos-4b9a9e73 30 s pg1 ${words}`);

@@ -57,12 +57,10 @@ import { resolveChoices } from '../../commands/request/choices.js';
 import { withoutReplication } from '../../cluster/topology/replication.js';
 import { summarizeConfig } from '../run/config-summary.js';
 import { maskOptions } from '../../commands/request/mask-options.js';
-import { storeNodeNames } from '../../commands/hatest/node-names.js';
 import { rememberCluster } from '../../run/stack/kept-cluster.js';
-import { openSuperuserSession } from '../../run/load/superuser-session.js';
 import { wallNow } from '../../core/clock.js';
 import { formatDuration } from '../../core/units.js';
-import type { Cluster } from '../../cluster/components/cluster.js';
+import { nameNode } from '../../core/node-names.js';
 
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
@@ -117,10 +115,9 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
       return failWithoutBridge(error);
     })
     .finally(() => journal.discard());
-  const { nodeNames } = named;
   const canAttach = chosen.for === undefined || (!named.fresh && expect?.rejoin !== 'never');
   if (!canAttach) notify(`${options.for} needs a new cluster or leaves one broken, so it cannot attach to this one`);
-  const kept = { cluster, nodeNames, scenario: canAttach ? (chosen.for ?? 'leader-kill') : null };
+  const kept = { cluster, scenario: canAttach ? (chosen.for ?? 'leader-kill') : null };
   let access: Access;
   try {
     refuseUnknownSettings(settings, cluster);
@@ -136,9 +133,9 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
         onProgress: notify,
       });
     }
-    if (named.firstLeader !== undefined) await makeLeader(cluster, named.firstLeader, signal);
+    if (named.firstLeader !== undefined)
+      await makeLeader(cluster, nameNode(named.firstLeader, named.nodeNames), signal);
     access = await inspectAccess(engine, kept);
-    await tellNamesToHatest(cluster, access);
     const open = await topologyOf({ ...named, isolated: false });
     storeKeptStack(access.cluster, settings, { options: typed, chosen }, open);
     rememberCluster({ ...kept, startedAt: wallNow().toISOString(), command: `patroni-chaos up ${typed}`.trimEnd() });
@@ -166,12 +163,6 @@ async function pinOptions({ json: _json, ...options }: UpCommandOptions): Promis
     data: data?.map(pin),
     patroniSource: patroniSource && (await pinPatroniSource(patroniSource)),
   };
-}
-
-async function tellNamesToHatest(cluster: Cluster, { nodeNames, leader }: Access): Promise<void> {
-  if (!nodeNames || leader === null) return;
-  const session = openSuperuserSession(targetsOf(cluster), leader);
-  await session.query(storeNodeNames(nodeNames)).finally(() => session.close());
 }
 
 /** The stack of the scenario that `--for` names, or else that of the other options alone. */

@@ -10,7 +10,6 @@ import { cell, columns, wrap } from '../../verdict/report/terminal/text.js';
 import { inspectAccess, listApplicationUrls, type Access } from './stack-access.js';
 import type { KeptOptions } from '../../run/stack/kept-stack.js';
 import { describeTls, formatPath, type TlsFiles } from './up-tls.js';
-import { formatNodeNames, showNode, type NodeNames } from '../../core/node-names.js';
 
 const WIDTH = 80;
 
@@ -54,15 +53,14 @@ export function describeRunningStack(access: Access, state: string): string {
     '',
     ...listContainers(access),
     ...(scenario === undefined ? [] : describeTaken(cluster.nodes, unsharedPorts(cluster.topology))),
-    ...describeOurNames(access),
     ...formatSections(commands),
     '',
   ].join('\n');
 }
 
 /** Writes the logins of a stack that `--keep` has left running, and returns how to connect to it. */
-export async function describeKeptStack(kept: Cluster, nodeNames: NodeNames): Promise<string> {
-  const access = await inspectAccess(await connectEngine(), { cluster: kept, nodeNames });
+export async function describeKeptStack(kept: Cluster): Promise<string> {
+  const access = await inspectAccess(await connectEngine(), { cluster: kept });
   const { cluster, containers, leader, passwordFile, tls } = access;
   const container = containers[leader ?? patroniNodes(cluster)[0]?.name ?? ''];
   const [psql] = clientCommands(routesFor(cluster));
@@ -73,15 +71,11 @@ export async function describeKeptStack(kept: Cluster, nodeNames: NodeNames): Pr
     'Remove it, with its data': [`patroni-chaos down ${cluster.composeProject}`],
   };
   const title = `The test cluster is still running. ${describeLeader(access)}`;
-  return ['', ...wrap(title, WIDTH), ...describeOurNames(access), ...formatSections(commands), ''].join('\n');
+  return ['', ...wrap(title, WIDTH), ...formatSections(commands), ''].join('\n');
 }
 
-function describeLeader({ leader, nodeNames }: Access): string {
-  return `${leader === null ? 'No node' : showNode(leader, nodeNames)} is the leader.`;
-}
-
-function describeOurNames({ nodeNames }: Access): string[] {
-  return nodeNames ? ['', ...wrap(`In patronictl and the logs, ${formatNodeNames(nodeNames)}.`, WIDTH)] : [];
+function describeLeader({ leader }: Access): string {
+  return `${leader ?? 'No node'} is the leader.`;
 }
 
 function formatScenario(scenario: string): string {
@@ -98,11 +92,11 @@ function formatSections(commands: Record<string, string[]>): string[] {
   return sections.flatMap(([title, lines]) => ['', `${title}:`, ...lines.map(fitCommand)]);
 }
 
-function listContainers({ cluster: { nodes }, containers, nodeNames }: Access): string[] {
+function listContainers({ cluster: { nodes }, containers }: Access): string[] {
   const hosts = new Set(nodes.flatMap(({ ports }) => [...ports.values()].map(({ host }) => host)));
   const isClosed = (host: string): boolean => hosts.size > 1 && host === '127.0.0.1';
   const open = [...hosts].filter((host) => !isClosed(host));
-  const names = nodes.map(({ name }) => showNode(name, nodeNames));
+  const names = nodes.map(({ name }) => name);
   const ofName = Math.max(4, ...names.map(columns).filter((width) => width <= LONGEST_NAME));
   const ofContainer = Math.max(...Object.values(containers).map(({ length }) => length));
   const format = (name: string, container: string, ports: string): string =>
@@ -112,11 +106,10 @@ function listContainers({ cluster: { nodes }, containers, nodeNames }: Access): 
       ({ container, host, port }) => `${container} → ${port}${isClosed(host) ? '*' : ''}`,
     );
     const [first = '', ...more] = wrap(pairs.join(', '), WIDTH - ofName - ofContainer - 6, pairs);
-    const shown = showNode(name, nodeNames);
-    const isLong = columns(shown) > ofName;
+    const isLong = columns(name) > ofName;
     return [
-      ...(isLong ? [`  ${shown}`] : []),
-      format(isLong ? '' : shown, containers[name] ?? '', first),
+      ...(isLong ? [`  ${name}`] : []),
+      format(isLong ? '' : name, containers[name] ?? '', first),
       ...more.map((line) => format('', '', line)),
     ];
   });

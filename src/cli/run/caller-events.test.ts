@@ -22,10 +22,10 @@ it.for([
 ] as const)('tells a caller %s', async ([, events, told]) => {
   const lines: CallerEvent[] = [];
   const listener = addCallerEvents({ onEnd: () => undefined }, (line) => lines.push(line));
-  const view = await listener.openView?.({ scenario: { stack: { nodeNames: { patroni1: 'pg1' } } } } as never);
+  const view = await listener.openView?.({} as never);
   for (const event of events) view?.event(event as unknown as HistoryEvent);
   expect(lines.map(({ event }) => event)).toEqual(told);
-  for (const line of lines.slice(0, 1)) expect(line).toMatchObject({ node: 'patroni1', name: 'pg1' });
+  for (const line of lines.slice(0, 1)) expect(line).toMatchObject({ node: 'patroni1' });
 });
 
 it("lets the caller's commit lose its answer in the place of the load's, and only once", async () => {

@@ -6,12 +6,10 @@ import { fileOfScenario } from '../../scenario/file/files.js';
 import { spareLoad } from '../../scenario/file/load.js';
 import { exitCodeOf } from '../exit-code.js';
 import { findReport } from '../../run/output/directory.js';
-import { renameNodes } from '../../verdict/report/node-names.js';
-import { showNode, type NodeNames } from '../../core/node-names.js';
 
 /** The lines of `run --events`. Their names and fields are a contract: docs/guides/other-languages.md. */
 export type CallerEvent =
-  | { event: 'fault'; fault: string; node: string; name?: string }
+  | { event: 'fault'; fault: string; node: string }
   | { event: 'recovered' }
   | { event: 'end'; verdict: string; exitCode: number; headline: string; cause: string | null; report: string | null };
 
@@ -32,10 +30,7 @@ class CallerEvents {
   private readonly announced = new Set<number>();
   private isRecovered = false;
 
-  constructor(
-    private readonly emit: Emit,
-    private readonly nodeNames?: NodeNames,
-  ) {}
+  constructor(private readonly emit: Emit) {}
 
   follow(event: HistoryEvent): void {
     if (event.kind === 'fault' && event.stage === 'effective' && event.beside === undefined) this.announce(event);
@@ -49,7 +44,7 @@ class CallerEvents {
   private announce({ fault, node, injection }: { fault: string; node: string; injection: number }): void {
     if (this.announced.has(injection)) return;
     this.announced.add(injection);
-    this.emit({ event: 'fault', fault, node, ...(this.nodeNames && { name: showNode(node, this.nodeNames) }) });
+    this.emit({ event: 'fault', fault, node });
   }
 }
 
@@ -58,7 +53,7 @@ export function addCallerEvents(listener: JobListener<Job>, emit: Emit = printEv
   return {
     openView: async (job) => {
       const view = await listener.openView?.(job);
-      const events = new CallerEvents(emit, job.scenario.stack.nodeNames);
+      const events = new CallerEvents(emit);
       return {
         event: (event) => {
           events.follow(event);
@@ -70,7 +65,7 @@ export function addCallerEvents(listener: JobListener<Job>, emit: Emit = printEv
     },
     onEnd: async (job, outcome) => {
       await listener.onEnd(job, outcome);
-      const { verdict, headline, cause } = renameNodes(outcome.result);
+      const { verdict, headline, cause } = outcome.result;
       const report = findReport(resolve(outcome.directory)) ?? null;
       emit({ event: 'end', verdict, exitCode: exitCodeOf([outcome]), headline, cause, report });
     },

@@ -24,7 +24,6 @@ export async function livePlan(scenario: Scenario, out: string, suite: LiveSuite
   const faultsMs = heldMs(scenario);
   return {
     scenario: scenario.name,
-    nodeNames: scenario.stack.nodeNames,
     suite,
     expected: {
       'bring-up': { ms: USUAL_BRING_UP_MS, why: 'usual' },

@@ -9,7 +9,6 @@ import { Progress } from '../progress.js';
 import { openScreen, printMessage, terminalWidth, useColor } from './screen.js';
 import type { SpreadOptions } from '../../commands/request/parts.js';
 import { summarizeConfig } from './config-summary.js';
-import { renameNodes } from '../../verdict/report/node-names.js';
 
 const MOST_FOREGONE = 2;
 
@@ -51,7 +50,7 @@ export function progressOf(
       if (events && jobs.length === 1) return;
       const verdict = `${result.verdict}${repeatedAfter === undefined ? '' : ' (repeated)'}`;
       const outcome = `${verdict}, ${summarizeWrites(result)}${verbose ? `, in ${shownPath(directory)}` : ''}`;
-      log(progress.add({ name: nameJob(job), outcome, cause: verbose ? renameNodes(result).cause : null }, result));
+      log(progress.add({ name: nameJob(job), outcome, cause: verbose ? result.cause : null }, result));
     },
   };
 }

@@ -25,7 +25,6 @@ import type { Done } from './print-runs.js';
 import { terminalWidth, useColor } from './screen.js';
 import { summaryOptions } from './summary-options.js';
 import { findReport } from '../../run/output/directory.js';
-import type { NodeNames } from '../../core/node-names.js';
 
 export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selection, 'names'>> {
   out: string;
@@ -110,9 +109,7 @@ async function runSelected(
         await progress.onEnd(job, outcome);
         const { events, keptCluster, ...kept } = outcome;
         const shown = options.json ? undefined : await prepareSummary({ ...kept, events }, job.file, options);
-        const access = keptCluster
-          ? await describeAccess(keptCluster, kept.result.nodeNames)
-          : await suggestUp(kept, job, options);
+        const access = keptCluster ? await describeAccess(keptCluster) : await suggestUp(kept, job, options);
         if (options.json) process.stderr.write(access);
         // In the order of the selection, whichever run ends first.
         const place = jobs.indexOf(job);
@@ -167,9 +164,7 @@ async function suggestUp(
 }
 
 /** An engine that has gone away must not hide the verdict. */
-async function describeAccess(cluster: NonNullable<RunOutcome['keptCluster']>, nodeNames: NodeNames): Promise<string> {
+async function describeAccess(cluster: NonNullable<RunOutcome['keptCluster']>): Promise<string> {
   const { describeKeptStack } = await import('../machine/up-text.js');
-  return describeKeptStack(cluster, nodeNames).catch(
-    () => '\nThe test cluster was kept; `patroni-chaos down` removes it.\n',
-  );
+  return describeKeptStack(cluster).catch(() => '\nThe test cluster was kept; `patroni-chaos down` removes it.\n');
 }

@@ -30,7 +30,7 @@ export function printMessage(text: string): void {
  */
 export function openScreen(plan: LivePlan, printEvents = true, verbose = false): RunView {
   const reporter = printEvents
-    ? plainReporter({ verbose, width: measureStderr(), nodeNames: plan.nodeNames })
+    ? plainReporter({ verbose, width: measureStderr() })
     : (event: HistoryEvent) => (event.kind === 'data-progress' ? `data: ${event.text}` : null);
   const { stderr } = process;
   let state = initialLiveState(plan);

@@ -16,6 +16,8 @@ export type NodeRole = 'patroni' | DcsName | ProxyName | 'client' | ConsumerName
 /** One program of the cluster. In a stack of ours it has a container to itself, which is found by labels. */
 export interface StackNode {
   name: string;
+  /** In a test cluster with the user's names: its key in the stack, such as patroni1. */
+  key?: string;
   role: NodeRole;
   /** In a stack of two sites (sites.ts). */
   site?: string;
@@ -124,7 +126,7 @@ export interface Cluster {
 }
 
 /** The node of that name. @throws Error (a bug) when the stack has none. */
-export function nodeOf(cluster: Cluster, name: string): StackNode {
+export function nodeOf(cluster: Pick<Cluster, 'nodes'>, name: string): StackNode {
   const node = cluster.nodes.find((candidate) => candidate.name === name);
   if (!node) throw new Error(`the stack has no node ${name}`);
   return node;

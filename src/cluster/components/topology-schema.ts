@@ -38,6 +38,7 @@ export const topologySchema = z.strictObject({
     .array(
       z.strictObject({
         name: z.string(),
+        key: z.string().optional().describe("Set where `name` is that of a user's member: its service in Compose."),
         role: z.enum(NODE_ROLES),
         site: z.enum(SITES).optional(),
         zone: z.string().optional().describe('Of a twin: the site of one Patroni cluster in which the service is.'),

@@ -25,6 +25,8 @@ import { isolated } from './twin/isolated.js';
 import { NETWORK } from './twin/variables.js';
 import { withLayout, type TwinKeys } from './twin/with-layout.js';
 import { withTwoSites } from './two-sites.js';
+import { withMemberNames } from './member-names.js';
+import type { NodeNames } from '../../core/node-names.js';
 
 export const MOST_NODES = 9;
 const countOf = (what: string) => {
@@ -73,6 +75,7 @@ export interface CustomParts extends TwinKeys, Omit<WrittenPassThrough, keyof Tw
   programs?: readonly Program[] | undefined;
   isolated?: boolean | undefined;
   changes?: readonly Change[] | undefined;
+  nodeNames?: NodeNames;
 }
 
 /** Whether a stack is cut off from the outside: files, data and commands from production may name its servers. */
@@ -135,7 +138,7 @@ export function withCustomParts(topology: Topology, own: CustomParts, pooled: To
 }
 
 function changed(topology: Topology, own: CustomParts, pooled: Topology): Unwritten {
-  const { nodes, dcsNodes, haproxy, pgbouncer = {} } = own;
+  const { nodes, dcsNodes, haproxy, pgbouncer = {}, nodeNames: names } = own;
   const place = own.pgbouncerPlace ?? (own.pgbouncer && 'beside');
   if (changesServices(own)) refuseFixed(topology, own);
   const { services, networks = {} } = readCompose(topology.composeFile);
@@ -153,14 +156,16 @@ function changed(topology: Topology, own: CustomParts, pooled: Topology): Unwrit
   if (place === 'before-haproxy') ({ routes, ...stack } = withPgbouncerInFront(stack, routes, pgbouncer, pooled));
   const { dataDiskFile, ...rest } = topology;
   const volumes = (file: string) => volumesOf(stack.services, file);
-  let plan = addOnsOf(own).reduce<StackPlan>((before, { addOn, value }) => addOn.apply(before, value), {
+  let plan = addOnsOf(own).reduce<StackPlan>((before, { addOn, value }) => ({ ...addOn.apply(before, value), names }), {
     topology: { ...rest, routes, services: stack.services },
     compose: stack.compose,
     volumes: volumes(topology.composeFile),
+    names,
   });
   const layout = layoutOf(own);
   if (layout) plan = withLayout(plan, layout, own);
   else if (isIsolated(own)) plan = isolated(plan);
+  plan = withMemberNames({ ...plan, names });
   // Bring-up creates it, since the rules in the containers need its addresses.
   if (isIsolated(own)) networks['cluster'] = { external: true, name: NETWORK.name };
   return {

@@ -60,7 +60,7 @@ export async function topologyOf(
   const named = await loadTopology(stack.topology);
   const isChanged = changesServices(stack) || hasSites(named.services);
   const base = isChanged ? named : await havingRoutes(named, stack.routes);
-  if (!isChanged && !isIsolated(stack) && addOnsOf(stack).length === 0) return base;
+  if (!isChanged && !isIsolated(stack) && addOnsOf(stack).length === 0 && !stack.nodeNames) return base;
   const changed = withCustomParts(base, stack, await loadTopology(WITH_PGBOUNCER[stack.pgbouncerPlace ?? 'beside']));
   // That one has other parts.
   if (isChanged) delete changed.withRoutes;

@@ -17,7 +17,6 @@ import { findClientEnd, findRouteEnd, findReadEnd } from '../../verdict/explain/
 import { isExplainedByMachine } from '../../verdict/checks/turning-doubts.js';
 import { describeSuspensions } from '../../verdict/measure/harness/suspensions.js';
 import { findEndlessWait, findLoadWorstCase } from '../../verdict/explain/load-outages.js';
-import { showNode, showNodesIn } from '../../core/node-names.js';
 import { hasFormed } from '../../history/no-cluster.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
@@ -115,7 +114,7 @@ export function roundOf(
   rest: Pick<Round, 'stack' | 'directory' | 'loopOffsetMs' | 'sinceLoopMs'>,
   failure: ChaosError | null = null,
 ): Round {
-  const { timings, leader, nodeNames: names } = result;
+  const { timings, leader } = result;
   const [worstCase, endlessWait] = [findLoadWorstCase(result), findEndlessWait(result)];
   const phases = Object.entries(timings.phases).map(([name, { measuredMs, predictedMinMs, predictedMaxMs }]) => [
     name,
@@ -128,7 +127,7 @@ export function roundOf(
     startedAt: result.startedAt,
     durationMs: result.durationMs,
     verdict: result.verdict,
-    cause: result.cause && showNodesIn(result.cause, names),
+    cause: result.cause,
     ...keepEarlyEnd(result, failure),
     ...keepAdvice(result),
     ...assessRun(result, failure),
@@ -142,8 +141,8 @@ export function roundOf(
     ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),
     ...(timings.loweredWritesPerSecond !== undefined && { loweredWritesPerSecond: timings.loweredWritesPerSecond }),
     leader: {
-      before: leader.before && showNode(leader.before, names),
-      after: leader.after && showNode(leader.after, names),
+      before: leader.before,
+      after: leader.after,
     },
     writeOutageMs: timings.writeOutageMs,
     ...keepEnd(findRouteEnd(result)),

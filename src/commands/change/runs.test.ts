@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { packageRoot } from '../../core/paths.js';
 import { prepareJob } from '../../run/jobs/prepare.js';
-import { judge } from '../../verdict/judge/judge.js';
+import { judgeNamed as judge } from '../../verdict/judge/testing/judge-named.js';
 import { leaderKill } from '../../verdict/judge/testing/cases.js';
 import { resolveChoices } from '../request/choices.js';
 import { findBase } from './base.js';

@@ -7,8 +7,6 @@ export interface NodeAnswer {
   port: number | null;
   /** The value of the setting chaos.node, where the node has it. */
   node?: string;
-  /** The user's name for that node, in a test cluster that `up` made from their files. */
-  name?: string;
   inRecovery: boolean;
   /** When the server started, in µs since the epoch: no two servers have the same, whatever is in front of them. */
   postmasterStart?: string;

@@ -7,19 +7,18 @@ import { formatEndpoint } from '../../core/route-endpoint.js';
 
 /** `PRIMARY - 172.18.0.5 (patroni1, timeline 2)`: the format of HAtester, which called it MASTER. */
 export function describeAnswer(answer: NodeAnswer): string {
-  const { name: node = answer.node, timeline } = answer;
+  const { node, timeline } = answer;
   return withDetails(answer, [...(node ? [node] : []), ...(timeline === undefined ? [] : [`timeline ${timeline}`])]);
 }
 
 /** As `describeAnswer`, but without the timeline. */
 export function describeNode(answer: NodeAnswer): string {
-  const { name = answer.node } = answer;
-  return withDetails(answer, name ? [name] : []);
+  return withDetails(answer, answer.node ? [answer.node] : []);
 }
 
 /** The shortest text that tells a node from the others. */
-export function nameNode({ name, node, address }: NodeAnswer): string {
-  return name ?? node ?? address ?? 'local socket';
+export function nameNode({ node, address }: NodeAnswer): string {
+  return node ?? address ?? 'local socket';
 }
 
 function withDetails({ address, inRecovery }: NodeAnswer, details: readonly string[]): string {

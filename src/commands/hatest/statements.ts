@@ -6,7 +6,6 @@ import type { Prepared } from '../../scenario/workload/prepared.js';
 import type { Session } from '../../scenario/workload/session.js';
 import { WRITE_TIMELINE } from '../../scenario/workload/tables.js';
 import { HAS_WRITE_SLOT } from './backend-limit.js';
-import { USERS_NAME } from './node-names.js';
 
 /** Tells servers apart where their addresses do not: a PgBouncer beside each connects to 127.0.0.1. In µs. */
 export const POSTMASTER_START = `(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text`;
@@ -16,14 +15,13 @@ export const POSTMASTER_START = `(extract(epoch FROM pg_postmaster_start_time())
  * mode. inet_server_addr() returns the node's own address, even behind a proxy on another host.
  */
 const IDENTITY = `host(inet_server_addr()) AS address, inet_server_port() AS port,
-  current_setting('chaos.node', true) AS node, ${USERS_NAME} AS name, pg_is_in_recovery() AS in_recovery,
+  current_setting('chaos.node', true) AS node, pg_is_in_recovery() AS in_recovery,
   ${POSTMASTER_START} AS postmaster_start`;
 
 interface IdentityRow {
   address: string | null;
   port: number | null;
   node: string | null;
-  name: string | null;
   in_recovery: boolean;
   postmaster_start: string;
   timeline: number | null;
@@ -41,11 +39,10 @@ export const insertInto = (table: TableName): Prepared<NodeAnswer & { timeline: 
   text: `INSERT INTO ${quoted(table)} (run, seq, sent_ms)
     SELECT $1::uuid, $2::bigint, $3::float8 WHERE ${HAS_WRITE_SLOT} RETURNING ${IDENTITY},
     ${WRITE_TIMELINE} AS timeline, pg_current_wal_insert_lsn()::text AS lsn`,
-  read: ([address = null, port, node = null, name = null, inRecovery, start, timeline, lsn]) => ({
+  read: ([address = null, port, node = null, inRecovery, start, timeline, lsn]) => ({
     ...answerOf({
       address,
       node,
-      name,
       port: port == null ? null : Number(port),
       in_recovery: inRecovery === 't',
       postmaster_start: start ?? '',
@@ -90,7 +87,6 @@ export function answerOf(row: IdentityRow): NodeAnswer {
     inRecovery: row.in_recovery,
     postmasterStart: row.postmaster_start,
     ...(row.node ? { node: row.node } : {}),
-    ...(row.name ? { name: row.name } : {}),
     ...(row.timeline === null ? {} : { timeline: row.timeline }),
   };
 }

@@ -8,7 +8,10 @@ import type { Request } from '../request/request.js';
 import type { ClusterOptions } from './cluster.js';
 import { parseOptions, TEST_CLUSTER_OPTIONS } from './parse-options.js';
 import { resolveChoices } from '../request/choices.js';
-import { resolveNodeNames } from '../../scenario/file/node-names.js';
+import { nameTargets } from '../../scenario/file/node-names.js';
+import { loadProfile } from '../../cluster/topology/profile.js';
+import { topologyOf } from '../../cluster/topology/topology.js';
+import { listNodeIssues } from '../../scenario/file/check.js';
 
 const DEFAULT_EXPECT = { leader: 'any', writeOutage: 'any', lostWrites: { sync: 0, async: 'bounded' } } as const;
 /** Light, to leave the machine to the application. */
@@ -52,7 +55,9 @@ export async function clusterScenario(options: ClusterOptions): Promise<{ scenar
   // Any of the steps to come may be a command.
   const stack = isolateByDefault(scenario.stack);
   const whole = { ...scenario, stack, expect: expecting.scenario.expect, testExpects };
-  const [unknownNode] = await resolveNodeNames(whole, { isTyped: true });
+  nameTargets(whole, true);
+  const context = { topology: await topologyOf(stack), profile: await loadProfile(stack.profile) };
+  const [unknownNode] = stack.nodeNames ? listNodeIssues(whole, context) : [];
   if (unknownNode)
     throw new UsageError(`${unknownNode.path.join('.')}: ${unknownNode.message}`, { code: 'SCENARIO_INVALID' });
   return { scenario: whole, request };

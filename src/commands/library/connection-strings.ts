@@ -5,13 +5,11 @@ import { writeNow } from '../../core/output.js';
 import type { Targets } from '../../run/load/targets.js';
 import type { RouteTarget } from '../../scenario/workload/dial.js';
 import type { ConnectionOptions, Connections, TestCluster } from './cluster.js';
-import { showNode, type NodeNames } from '../../core/node-names.js';
 
 /** The addresses and logins of the harness's own load. A stack's authority is written to `directory`. */
 export function connectionStringsOf(
   targets: Targets,
   directory: string,
-  nodeNames?: NodeNames,
 ): Connections & Pick<TestCluster, 'routes' | 'nodes'> {
   const authority = targets.readWrite.tls?.ca;
   const file = resolve(directory, 'ca.crt');
@@ -19,10 +17,7 @@ export function connectionStringsOf(
   const ssl = authority ? `sslmode=verify-full&sslrootcert=${encodeURIComponent(file)}` : 'sslmode=require';
   const nodes = Object.entries(targets.direct).map(
     ([name, node]) =>
-      [
-        showNode(name, nodeNames),
-        urlOf({ ...node, hosts: [node], targetSessionAttrs: 'any', isBalanced: false }, ssl),
-      ] as const,
+      [name, urlOf({ ...node, hosts: [node], targetSessionAttrs: 'any', isBalanced: false }, ssl)] as const,
   );
   return Object.assign(ofRoute(targets, ssl), {
     routes: Object.fromEntries(targets.routes.map((route) => [route.name, ofRoute(route, ssl)])),

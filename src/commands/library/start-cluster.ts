@@ -23,7 +23,6 @@ import type { SharedPool } from './shared-pool.js';
 import type { SpelledCluster } from './spelling.js';
 import { StepQueue } from './step-queue.js';
 import { collectFailures, type ReportErrors } from './test-failures.js';
-import { showNode, showNodesIn, type NodeNames } from '../../core/node-names.js';
 
 /** A stack that is already running has warm caches, and its user is waiting. */
 const ON_WARM_STACK = { steady: '500ms', after: '500ms' };
@@ -90,11 +89,8 @@ export async function openCluster(options: ClusterOptions, shared?: SharedPool):
 
 function clusterOf(waiting: WaitingRun): TestCluster {
   const { run, stack, queue, functions, running, reportErrors } = waiting;
-  const { nodeNames } = run.options.scenario.stack;
-  const show = (node: string): string => showNode(node, nodeNames);
   const whileRunning = <T>(work: Promise<T>): Promise<T> => Promise.race([work, running.then(throwEnded)]);
-  const completed = (step: Promise<HistoryEvent[]>) =>
-    whileRunning(step).then((events) => requireReached(events, nodeNames));
+  const completed = (step: Promise<HistoryEvent[]>) => whileRunning(step).then(requireReached);
   const step = async (input: StepInput, options?: unknown): Promise<void> => {
     refuseOptions('step', options);
     await completed(queue.add(input));
@@ -109,11 +105,11 @@ function clusterOf(waiting: WaitingRun): TestCluster {
     refuseOptions('waitForFailover', options);
     await step({ wait: 'until-failover' });
     await whileRunning(awaitRouted(run));
-    return show(run.view.lastLeader ?? '');
+    return run.view.lastLeader ?? '';
   };
   const members: Omit<TestCluster, keyof ReturnType<typeof connectionStringsOf>> = {
     directory: run.directory.path,
-    leader: () => run.view.leader && show(run.view.leader),
+    leader: () => run.view.leader,
     step,
     measure: async (code, options) => {
       const measured = await whileRunning(functions.start(code, options));
@@ -127,7 +123,7 @@ function clusterOf(waiting: WaitingRun): TestCluster {
     inject: async (fault, options?: unknown) => {
       refuseOptions('inject', options);
       const events = await completed(queue.add(fault));
-      return listNodesHit(events).map(show);
+      return listNodesHit(events);
     },
     loseEachCommitAnswer: async (code, options) => {
       parseMethodOptions('loseEachCommitAnswer', { reset: z.function().optional() }, options);
@@ -155,7 +151,7 @@ function clusterOf(waiting: WaitingRun): TestCluster {
     stop,
     [Symbol.asyncDispose]: stop,
   };
-  return Object.assign(connectionStringsOf(stack.targets, run.directory.path, nodeNames), members);
+  return Object.assign(connectionStringsOf(stack.targets, run.directory.path), members);
 }
 
 /** For a method without options. As a callback of `then` or `map` it gets other arguments, which are no mistake. */
@@ -184,19 +180,19 @@ function throwEnded({ failure }: RunOutcome): never {
 }
 
 /** A scenario leaves a missed outcome to the judge. The caller's next line relies on it, so here it also throws. */
-function requireReached(events: HistoryEvent[], names: NodeNames): HistoryEvent[] {
+function requireReached(events: HistoryEvent[]): HistoryEvent[] {
   const stages = events.filter((event) => event.kind === 'step');
   // An earlier step in the background may have ended meanwhile.
   const own = new Set(stages.filter(({ stage }) => stage === 'began').map(({ action }) => action));
   const wrong = stages.find((stage) => own.has(stage.action) && stage.missed !== undefined);
   if (wrong) {
     const message = `${wrong.label}: expected ${wrong.missed}, got ${wrong.outcome}`;
-    throw new ChaosError(showNodesIn(message, names), { code: 'STEP_MISSED', exitCode: ExitCode.violated });
+    throw new ChaosError(message, { code: 'STEP_MISSED', exitCode: ExitCode.violated });
   }
   const missed = events.filter((event) => event.kind === 'waited').find(({ reached }) => !reached);
   if (!missed) return events;
   const message = `waited ${formatDuration(missed.t - missed.fromMs)} for "${missed.what}", last saw: ${missed.saw}`;
-  throw new EnvironmentError(showNodesIn(message, names), { code: 'WAIT_TIMEOUT' });
+  throw new EnvironmentError(message, { code: 'WAIT_TIMEOUT' });
 }
 
 /**

@@ -17,7 +17,7 @@ import { YamlSource } from '../../core/yaml/source.js';
 import { versionIssues } from '../../scenario/file/checks/versions.js';
 import { withImpliedAddOns } from '../../scenario/file/implied-add-ons.js';
 import { stepVariant } from '../../scenario/file/step-variant.js';
-import { resolveStepNames, showNodesInIssues } from '../../scenario/file/node-names.js';
+import { nameTargets } from '../../scenario/file/node-names.js';
 import { maskScenario } from '../../scenario/file/mask.js';
 
 interface Request {
@@ -136,21 +136,15 @@ function nextStep(input: StepInput, scenario: Scenario, context: StackContext): 
   const source = new YamlSource('step', stringify({ steps: [input] }));
   const { data, error } = schema.safeParse(source.value);
   const step = data?.steps[0];
+  if (step) nameTargets({ ...scenario, steps: [step] }, true);
   const problems = step
-    ? resolveAndCheck(step, scenario, context)
+    ? issuesOfNext(step, scenario, context)
     : explain(error?.issues ?? [], source, { schema, variantOf: stepVariant });
   if (step && problems.length === 0) return step;
   // A test's error is stored with its run.
   const [shown] = maskScenario({ steps: [input] }).steps;
   const lines = problems.map(({ message }) => `${JSON.stringify(shown)}: ${message}`);
   throw new UsageError(lines.join('\n'), { code: 'STEP_INVALID' });
-}
-
-/** Gives the step our names of its nodes. The issues have the user's. */
-function resolveAndCheck(step: Step, scenario: Scenario, context: StackContext): Issue[] {
-  const { nodeNames } = scenario.stack;
-  const unknown = resolveStepNames(step, context.topology, nodeNames);
-  return unknown.length > 0 ? unknown : showNodesInIssues(issuesOfNext(step, scenario, context), nodeNames);
 }
 
 /** Why a step cannot come next. Expectations are left out, since later steps may still meet them. */

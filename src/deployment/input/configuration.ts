@@ -37,7 +37,7 @@ import { judgeCommits } from '../../cluster/state/commits.js';
 /** What the rules and the promises go by. Of a compose project, only the settings of the table are known. */
 export async function configurationOf(input: Input): Promise<TimedConfiguration> {
   const { stack } = input;
-  const resolved = await resolveStack(stack);
+  const resolved = await resolveWithKeys(stack);
   const { topology, settings } = resolved;
   const version = versionOf(input);
   const config = expectedConfig(stack, resolved, version);
@@ -91,7 +91,7 @@ function readSites({ layout, patroni }: Stack, version: string, standbyCount: nu
 
 /** The judge's upper bound of the write outage when the leader fails in that way. */
 export async function outageBoundMs(input: Input, mode: FailureMode): Promise<number> {
-  const resolved = await resolveStack(input.stack);
+  const resolved = await resolveWithKeys(input.stack);
   const config = expectedConfig(input.stack, resolved, versionOf(input));
   const dcs = findDcs(resolved.topology.services) ?? recordedDcs();
   const patroniVersion = versionOf(input);
@@ -146,4 +146,9 @@ function softwareOf({ stack, imported, running }: Input, own: ProgramsInForce, {
     usesEtcdApi2: files.some(({ values }) => 'etcd' in values),
     logsInToEtcd: files.some(({ values }) => isTruthy(valueAt(values, ['etcd3', 'username']))),
   };
+}
+
+/** Rules know a node by its key, as the stack does. */
+function resolveWithKeys(stack: Input['stack']): ReturnType<typeof resolveStack> {
+  return resolveStack({ ...stack, nodeNames: undefined });
 }

@@ -1,7 +1,7 @@
 import { modelOf } from '../../cluster/components/router-models.js';
 import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
 import { topologyOf, type Topology } from '../../cluster/topology/topology.js';
-import { showNode } from '../../core/node-names.js';
+import { nameNode } from '../../core/node-names.js';
 import { tabulate, tabulateImport } from '../sources/table/tabulate.js';
 import { describeAddedFilter, findFilteredPort } from './added-filter.js';
 import { ANSWERS_FILE } from './answers.js';
@@ -24,23 +24,23 @@ export function addAssumedRelease(table: ClusterTable, input: Input): ClusterTab
 async function tabulateHosts(input: Input): Promise<ClusterTable> {
   const { stack, imported } = input;
   if (imported) return tabulateImport(imported);
-  const topology = await topologyOf(stack);
-  const nameNode = (node: string): string => showNode(node, stack.nodeNames);
-  if (!stack.programs) return tabulateTopology(topology, stack.routes?.[0], nameNode);
-  return tabulate({ deployment: findDeployment(input), topology, changes: stack.changes ?? [], nameNode });
+  const topology = await topologyOf({ ...stack, nodeNames: undefined });
+  const nameMember = (node: string): string => nameNode(node, stack.nodeNames);
+  if (!stack.programs) return tabulateTopology(topology, stack.routes?.[0], nameMember);
+  return tabulate({ deployment: findDeployment(input), topology, changes: stack.changes ?? [], nameNode: nameMember });
 }
 
 /** A stack that lists no programs has those of its topology. */
 function tabulateTopology(
   topology: Topology,
   route: string | undefined,
-  nameNode: (node: string) => string,
+  nameMember: (node: string) => string,
 ): ClusterTable {
   const { router = '' } =
     (route === undefined ? undefined : topology.routes[route]) ?? Object.values(topology.routes)[0] ?? {};
   const hops = modelOf(router)?.isDirect ? [] : [{ program: router }];
   const hosts = [...Map.groupBy(topology.services, ({ name, host }) => host ?? name)].map(([host, services]) => ({
-    name: nameNode(host),
+    name: nameMember(host),
     programs: services.map(({ role, name }) => ({ program: role, id: name })),
   }));
   return { hosts, writes: { hops, to: 'leader' }, reads: { hops, to: hops[0] ? 'replicas' : 'any node' } };

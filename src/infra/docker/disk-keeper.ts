@@ -24,7 +24,8 @@ export function keeperOf(runId: string): string {
 }
 
 /** The name of a node's disk, unique on the engine. */
-export function diskOf(runId: string, node: string): string {
+export function diskOf(runId: string, name: string): string {
+  const node = name.replaceAll(/[^a-z\d-]/g, (char) => `-${char.charCodeAt(0)}`);
   return `${runId.slice(0, 8)}-${node}`;
 }
 

@@ -10,6 +10,7 @@ import type { Situation } from '../rule.js';
 import { survives, type Failure } from '../weigh/failure.js';
 import type { Standard } from '../weigh/standard.js';
 import { listMachines } from '../../cluster/topology/layout.js';
+import { nameNode } from '../../core/node-names.js';
 
 /** Returns the steps of a scenario as the rules see them. */
 export function classifyFailure(scenario: Scenario, standard: Standard): Failure {
@@ -60,7 +61,7 @@ function listSituations(step: FaultStep, scenario: Scenario, standard: Standard)
   if (PROXY_NAMES.some((name) => name === (keepsDown ?? killsOnce))) return ['proxy-lost'];
   if (part === 'replica' || part === 'sync-standby') return listOfReplica(step);
   // A node that the user names is the leader in the worst case, unless the scenario expects the leader to stay.
-  const isNamedNode = nodes.some(({ name }) => name === step.target);
+  const isNamedNode = nodes.some(({ name }) => nameNode(name, scenario.stack.nodeNames) === step.target);
   if (isNamedNode && scenario.expect.leader === 'stays') return listOfReplica(step);
   return part === 'leader' || isNamedNode ? listOfLeader(step, scenario, standard) : [];
 }

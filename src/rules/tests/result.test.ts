@@ -13,7 +13,7 @@ import { findScenario } from '../../scenario/file/find.js';
 import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
 import { timeOutage } from '../../verdict/judge/testing/timed-outage.js';
-import { judge } from '../../verdict/judge/judge.js';
+import { judgeNamed as judge } from '../../verdict/judge/testing/judge-named.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { AT, leaderKill } from '../../verdict/judge/testing/cases.js';
 import { renderJUnit } from '../../verdict/report/junit.js';
@@ -100,12 +100,11 @@ it('tells a pass in at most 12 lines, with each figure once', async () => {
 });
 
 describe('the nodes', () => {
-  it("have the user's names in the result, and the run's own in its fields", async () => {
+  it("have the user's names in the result and in its fields", async () => {
     const { result, screen } = await run(write());
     expect(screen).toContain('replaced by db2');
     expect(screen).not.toMatch(/patroni\d/);
-    expect(result).toMatchObject({ leader: { after: 'patroni2' }, nodeNames: { patroni2: 'db2' } });
-    expect(renderMarkdown(result, FLAWLESS)).toContain('db1 is patroni1, db2 is patroni2');
+    expect(result).toMatchObject({ leader: { after: 'db2' } });
   });
 
   it("belong to a cluster with the user's scope, if a test cluster can have it", async () => {

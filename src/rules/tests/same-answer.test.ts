@@ -13,7 +13,7 @@ import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
 import { analyse } from '../../verdict/checks/analyse.js';
 import { configuration } from '../../verdict/checks/kinds/configuration.js';
-import { judge } from '../../verdict/judge/judge.js';
+import { judgeNamed as judge } from '../../verdict/judge/testing/judge-named.js';
 import { runCheck } from '../../verdict/checks/run-check.js';
 import { frozenLeader, leaderKill } from '../../verdict/judge/testing/cases.js';
 import { objectivesOf } from '../../audit/findings/objectives.js';

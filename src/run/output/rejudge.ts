@@ -12,6 +12,7 @@ import { writeReports } from './reports.js';
 import { maskScenario } from '../../scenario/file/mask.js';
 import { parseDirectoryName } from './directory.js';
 import { applyRetraction } from '../../verdict/report/retracted.js';
+import { upgradeRun } from './upgrade-run.js';
 
 interface Rejudged {
   result: RunResult;
@@ -35,14 +36,17 @@ export async function rejudge(directory: string): Promise<Rejudged> {
       hint: 'Use the directory that `patroni-chaos run` prints at the end, e.g. reports/leader-kill/latest.',
     });
   };
-  const events = await readHistory(file('history.ndjson'));
+  const history = await readHistory(file('history.ndjson'));
+  const loaded = await loadScenarioFile(file('scenario.yaml'), { hasRun: true });
+  const { events, ofResult } = upgradeRun(loaded.source, history);
   // The copy of an earlier release still has its secrets.
-  const scenario = maskScenario((await loadScenarioFile(file('scenario.yaml'), { hasRun: true })).scenario);
+  const scenario = maskScenario(loaded.scenario);
   const named = parseDirectoryName(basename(await realpath(directory)));
   const began = events.some(({ kind }) => kind === 'run-start');
   return {
     result: applyRetraction({
       ...judge(scenario, events, packageVersion()),
+      ...ofResult,
       ...(began ? {} : { ...named, ...(await storedStart(directory)) }),
     }),
     events,

@@ -11,10 +11,11 @@ import { awaitWhole } from '../steps/conditions.js';
 import { switchOver } from '../steps/switch-over.js';
 import type { Targets } from '../load/targets.js';
 import type { RunPart } from './part.js';
+import { nameMembers } from '../../cluster/topology/member-names.js';
 
 /** Has `stack.firstLeader` lead before the load begins. */
 export const firstLeader: RunPart = ({ options: { scenario, settings }, signal }) => {
-  const name = scenario.stack.firstLeader;
+  const name = nameMembers(scenario.stack).firstLeader;
   if (name === undefined) return null;
   return {
     stackReady: ({ cluster, targets }) =>

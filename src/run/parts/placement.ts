@@ -13,6 +13,7 @@ import { listMovableRoles } from '../placement/roles.js';
 import { stamp, type RunState } from '../run-state.js';
 import { makeLeader } from './first-leader.js';
 import type { ReadyStack, RunPart } from './part.js';
+import { nameMembers } from '../../cluster/topology/member-names.js';
 
 /** Arranges a twin as `placement` says, and records where the roles are before the fault. A user's cluster is only read. */
 export const placement: RunPart = (run) => {
@@ -55,7 +56,7 @@ function createContext(
     sharesHost(a, b, cluster) ||
     (isOfSite && findZone(a, cluster) !== undefined && findZone(a, cluster) === findZone(b, cluster));
   const canBeHit = (node: StackNode): boolean => (own?.carriers ?? members).some((one) => failsWith(one, node));
-  const { firstLeader, tags } = scenario.stack;
+  const { firstLeader, tags } = nameMembers(scenario.stack);
   return {
     roles: all.filter((one) => one !== own && one.carriers.some(canBeHit)),
     findTarget: () => find(target),

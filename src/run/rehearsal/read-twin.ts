@@ -7,6 +7,7 @@ import { WATCHDOG_DEVICE } from '../../cluster/topology/add-ons/watchdog.js';
 import { retry } from '../../core/wait.js';
 import { dynamicHbaOf, previewFile } from '../../targets/stack/rewrite.js';
 import { describeHost, listProxies, NODE, runOn, type Twin } from './twin.js';
+import { findKey } from '../../core/node-names.js';
 
 /** A program's file on the twin, with its text after the change. */
 export interface TwinFile extends HostFile {
@@ -16,7 +17,8 @@ export interface TwinFile extends HostFile {
 /** What an audit would read of the twin. */
 export interface TwinReading {
   cluster: Pick<RunningCluster, 'scope' | 'systemId' | 'config' | 'versions'>;
-  nodes: (NodeFacts & { file: TwinFile })[];
+  /** Operations name a node by its `key`. */
+  nodes: (NodeFacts & { key: string; file: TwinFile })[];
   proxies: (ProxyFacts & { file: TwinFile })[];
   /** The pg_hba of the dynamic configuration after the change. */
   hba: string[] | undefined;
@@ -48,13 +50,14 @@ async function readFile(twin: Twin, node: StackNode): Promise<TwinFile> {
 
 async function readNode(twin: Twin, node: StackNode): Promise<TwinReading['nodes'][number]> {
   const file = await readFile(twin, node);
-  const { unit, watchdog } = twin.change.before.layout?.nodes[node.name] ?? {};
+  const { unit, watchdog } = twin.change.before.layout?.nodes[findKey(node)] ?? {};
   const settings = unit ?? { restart: 'always', restartDelayMs: 100, killMode: 'process' };
   const shown = { KillMode: settings.killMode, UnitFileState: 'disabled' };
   const device = watchdog?.device;
   const script = 'test ! -e "$0" || stat -Lc "%U:%G, mode %a" "$0"';
   const owner = device === 'denied' ? await runOn(twin, node, 'sh', '-c', script, WATCHDOG_DEVICE) : '';
   return {
+    key: findKey(node),
     file,
     program: 'patroni',
     fileSystem: openDeployedFiles([]),

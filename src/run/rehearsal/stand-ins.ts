@@ -1,4 +1,4 @@
-import { nodeOf, patroniNodes } from '../../cluster/components/cluster.js';
+import { patroniNodes } from '../../cluster/components/cluster.js';
 import { isLeader, patroniStatus, restOf } from '../../cluster/components/patroni/client.js';
 import { WATCHDOG_DEVICE } from '../../cluster/topology/add-ons/watchdog.js';
 import { post } from '../../core/http.js';
@@ -6,7 +6,7 @@ import { timeout } from '../../core/timeouts.js';
 import { allOf } from '../../scenario/steps/define-step.js';
 import type { Operation } from '../../scenario/steps/operations.js';
 import { addWatchdogDevice, rewriteHaproxyFile, rewritePatroniFile, rewriteUnit } from '../../targets/stack/rewrite.js';
-import { listProxies, runOn, type Twin } from './twin.js';
+import { findNode, listProxies, runOn, type Twin } from './twin.js';
 
 /** What a runbook leaves to a host's kernel, to its service manager and to the operator. A twin has none of them. */
 
@@ -14,7 +14,7 @@ import { listProxies, runOn, type Twin } from './twin.js';
 export async function provideDevices(twin: Twin): Promise<void> {
   const { operations, before } = twin.change;
   for (const name of operations.flatMap((one) => (one.do === 'add-watchdog' ? one.nodes : []))) {
-    const [node, device] = [nodeOf(twin.cluster, name), before.layout?.nodes[name]?.watchdog?.device];
+    const [node, device] = [findNode(twin, name), before.layout?.nodes[name]?.watchdog?.device];
     await runOn(twin, node, 'ln', '-sf', '/opt/patroni/add-ons/watchdog/install', '/sbin/modprobe');
     if (device === 'usable' || device === 'denied') await addWatchdogDevice(twin.docker, node);
     if (device === 'denied') await runOn(twin, node, 'chown', 'root', WATCHDOG_DEVICE);
@@ -36,7 +36,7 @@ export async function doByHand(operation: Operation, twin: Twin): Promise<void> 
 export async function storeFiles(operation: Operation, twin: Twin): Promise<void> {
   if (!('as' in operation) || operation.do === 'verify-settings') return;
   const { docker, cluster, stacks } = twin;
-  const nodes = 'nodes' in operation ? operation.nodes.map((name) => nodeOf(cluster, name)) : listProxies(twin);
+  const nodes = 'nodes' in operation ? operation.nodes.map((name) => findNode(twin, name)) : listProxies(twin);
   const rewrite = { 'copy-patroni': rewritePatroniFile, 'copy-haproxy': rewriteHaproxyFile, 'edit-unit': rewriteUnit }[
     operation.do
   ];

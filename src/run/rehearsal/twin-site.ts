@@ -32,7 +32,13 @@ export function prepareTwinSite(change: Twin['change'], reading: TwinReading, wo
   const { scope, systemId, config, versions } = reading.cluster;
   const nodes = reading.nodes.map((facts) => {
     const [host, values] = [facts.host.name, tryPyYaml(facts.file.text)?.value];
-    return { host, values, access: parseRestAccess(values), facts: source === 'hosts' ? facts : undefined };
+    return {
+      key: facts.key,
+      host,
+      values,
+      access: parseRestAccess(values),
+      facts: source === 'hosts' ? facts : undefined,
+    };
   });
   const [first] = nodes;
   if (!first) throw new Error('a stack without a Patroni node');
@@ -55,16 +61,16 @@ export function prepareTwinSite(change: Twin['change'], reading: TwinReading, wo
     identity: { scope, members, size: members.length, systemId: source === 'files' ? undefined : systemId },
     version: versions.patroni,
     loopWaitMs: 1000 * Number(config['loop_wait']),
-    labels: new Map(members.map((name) => [name, name])),
-    machines: nodes.map(({ host, facts, access, values }) =>
-      describeMachine({ node: host, member: host, host, facts }, access, values),
+    labels: new Map(nodes.map(({ key, host }) => [key, host])),
+    machines: nodes.map(({ key, host, facts, access, values }) =>
+      describeMachine({ node: key, member: host, host, facts }, access, values),
     ),
     control: { ...first, configPath: NODE.file },
     logins: [...workstation.logins, `${HERE}) sh -c "$line" ;;`, '*) false ;;'],
     hosts: source === 'hosts' ? reading : undefined,
     proxies: (isShared ? [undefined] : proxyHosts).map((host) => ({ host, paths: [PROXY_NODE.file] })),
     proxyHosts,
-    edits: members.flatMap((node) => listUnitEdits(change, node)),
+    edits: nodes.flatMap(({ key }) => listUnitEdits(change, key)),
     unverified: [],
     overwrites: operations
       .flatMap((one) => listWanted(one, reading))

@@ -8,6 +8,7 @@ import { containerIdOf } from '../../infra/remote/docker.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { Side } from '../../scenario/steps/operations.js';
 import { words } from './script/shell.js';
+import { nameNode } from '../../core/node-names.js';
 
 /** A running stack that is being changed. */
 export interface Twin {
@@ -24,6 +25,11 @@ export const PROXY_NODE = { user: 'haproxy', file: '/tmp/haproxy.cfg', systemctl
 
 export function describeHost({ role }: StackNode): typeof NODE {
   return role === 'patroni' ? NODE : PROXY_NODE;
+}
+
+/** Operations name a node by its key. */
+export function findNode({ cluster, change }: Twin, key: string): StackNode {
+  return nodeOf(cluster, nameNode(key, change.before.nodeNames));
 }
 
 export function listProxies({ cluster }: Twin): StackNode[] {

@@ -16,7 +16,7 @@ import { runOn, type Twin } from './twin.js';
 export async function verifyEffect(operation: Operation, twin: Twin, { nodes, proxies }: TwinReading): Promise<void> {
   const { cluster, stacks, signal } = twin;
   if (operation.do === 'copy-patroni' || operation.do === 'copy-haproxy') {
-    const hosts = 'nodes' in operation ? nodes.filter(({ host }) => operation.nodes.includes(host.name)) : proxies;
+    const hosts = 'nodes' in operation ? nodes.filter(({ key }) => operation.nodes.includes(key)) : proxies;
     for (const { host, file } of hosts) {
       const text = await runOn(twin, nodeOf(cluster, host.name), 'cat', file.ownPath);
       if (text !== (operation.as === 'after' ? file.after : file.text))

@@ -24,7 +24,7 @@ export function watchPreparation(run: RunState, { cluster, used }: RunningStack,
  * errors to the failure. A stack that never came up has saved its logs already, and has no `cluster`.
  */
 export async function explainFailedStart(run: RunState, failure: ChaosError, cluster?: Cluster): Promise<ChaosError> {
-  const { engine, project, scenario, file } = run.options;
+  const { engine, project, scenario, topology, file } = run.options;
   const hasLoad = run.recorder.events.some((event) => event.kind === 'phase' && event.phase === 'steady');
   if (!engine || project || hasLoad || failure.code === 'ENGINE_LOST') return failure;
   const logsDir = run.directory.file('logs');
@@ -32,5 +32,6 @@ export async function explainFailedStart(run: RunState, failure: ChaosError, clu
   const removal = cluster && !run.options.signal.aborted && (await findRemovedNode(engine.docker, cluster.nodes));
   if (removal) return removal;
   if (failure instanceof NoClusterError) return locateProblems(failure, scenario.stack, file);
-  return failure.code === 'WAIT_TIMEOUT' ? quoteSavedLogs(failure, logsDir) : failure;
+  const members = topology.services.filter(({ role }) => role === 'patroni').map(({ name }) => name);
+  return failure.code === 'WAIT_TIMEOUT' ? quoteSavedLogs(failure, logsDir, members) : failure;
 }

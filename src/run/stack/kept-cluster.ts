@@ -1,7 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster } from '../../cluster/components/cluster.js';
-import type { NodeNames } from '../../core/node-names.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { withPublishedPorts } from '../../targets/stack/engine-tunnel.js';
 import { listOwnStacks, locateKeptStack, restoreNodes, storeNodes, type KeptStack } from './kept-stack.js';
@@ -9,7 +8,6 @@ import { listOwnStacks, locateKeptStack, restoreNodes, storeNodes, type KeptStac
 /** What `up --list` and `up --show` tell of a cluster that `up` or `--keep` has left running. It holds passwords. */
 export interface KeptCluster {
   cluster: Cluster;
-  nodeNames: NodeNames;
   /** ISO time. */
   startedAt: string;
   /** The command that started it, without its secrets. */

@@ -6,6 +6,7 @@ import { EnvironmentError } from '../../core/errors.js';
 import { describeProblems, type ClusterProblem } from '../../history/no-cluster.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { NoClusterError } from '../../targets/stack/no-cluster.js';
+import { findTypedKey } from '../../scenario/file/node-names.js';
 
 /**
  * Returns the error with the user's file and line in each problem, where they are known. A stack that was imported has
@@ -13,7 +14,7 @@ import { NoClusterError } from '../../targets/stack/no-cluster.js';
  */
 export async function locateProblems(
   { noCluster }: NoClusterError,
-  { places, file, layout }: Pick<Scenario['stack'], 'places' | 'file' | 'layout'>,
+  { places, file, layout, nodeNames = {} }: Pick<Scenario['stack'], 'places' | 'file' | 'layout' | 'nodeNames'>,
   scenarioFile?: string,
 ): Promise<NoClusterError | EnvironmentError> {
   const ours = noCluster.problems.filter((problem) => isOfOurPart(problem, layout));
@@ -25,7 +26,10 @@ export async function locateProblems(
   const source = places ? undefined : await readSource(file ?? scenarioFile);
   const locate = (problem: ClusterProblem): string | undefined =>
     source
-      ? findLine(source, file === undefined ? ['stack'] : [], problem)
+      ? findLine(source, file === undefined ? ['stack'] : [], {
+          ...problem,
+          node: findTypedKey(problem.node, nodeNames),
+        })
       : places?.[problem.parameter ?? problem.setting ?? ''];
   const problems = noCluster.problems.map((problem) => {
     const at = locate(problem);

@@ -1,5 +1,5 @@
 import { readdir, readFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { ChaosError, firstLine } from '../../core/errors.js';
 import { parseStampedLines } from '../../infra/docker/container-log.js';
 import { chooseReason, readStartErrors } from './start-errors.js';
@@ -7,9 +7,13 @@ import { chooseReason, readStartErrors } from './start-errors.js';
 const MOST_QUOTES = 2;
 
 /** Adds what the nodes have logged as errors to the first line of a wait that ran out before the load began. */
-export async function quoteSavedLogs(failure: ChaosError, logsDir: string): Promise<ChaosError> {
-  const files = (await readdir(logsDir)).filter((file) => file.startsWith('patroni')).toSorted();
-  const nodes = files.map((file) => basename(file, '.log'));
+export async function quoteSavedLogs(
+  failure: ChaosError,
+  logsDir: string,
+  members: readonly string[],
+): Promise<ChaosError> {
+  const files = await readdir(logsDir);
+  const nodes = members.filter((name) => files.includes(`${name}.log`));
   const quotes: string[] = [];
   for (const node of nodes) {
     const lines = parseStampedLines(await readFile(join(logsDir, `${node}.log`), 'utf8'));

@@ -102,7 +102,7 @@ it('leaves it open whether a configuration forms a cluster, if a file that was n
 it("adds the nodes' errors to a wait that ran out", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'start-'));
   const log = [NO_SLOT, 'lock file exists'].map((text) => `2026-01-01T00:00:00.000000000Z ${fatal(text)}\n`);
-  writeFileSync(join(folder, 'patroni2.log'), log.join(''));
-  const { message, code } = await quoteSavedLogs(new WaitTimeout('waited 90 s\nmore', ''), folder);
-  expect([message, code]).toEqual(['waited 90 s; patroni2 logged “lock file exists”\nmore', 'WAIT_TIMEOUT']);
+  writeFileSync(join(folder, 'db2.log'), log.join(''));
+  const { message, code } = await quoteSavedLogs(new WaitTimeout('waited 90 s\nmore', ''), folder, ['db1', 'db2']);
+  expect([message, code]).toEqual(['waited 90 s; db2 logged “lock file exists”\nmore', 'WAIT_TIMEOUT']);
 });

@@ -1,4 +1,4 @@
-import type { StackNode } from '../../cluster/components/cluster.js';
+import { nodeOf, type StackNode } from '../../cluster/components/cluster.js';
 import { restOf } from '../../cluster/components/patroni/client.js';
 import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
@@ -56,7 +56,8 @@ export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): P
     return { outcome, problem: { kind: view.leader === node.name ? 'no-route' : 'no-lead', node: node.name } };
   const lines = await run.readLog(stuck, sinceMs)();
   const layout = layoutSchema.parse(cluster.topology.twin?.layout ?? {});
-  const cause = explainLog(lines, { layout, node: stuck, leader: view.leader });
+  const leader = cluster.nodes.find(({ name }) => name === view.leader);
+  const cause = explainLog(lines, { layout, node: nodeOf(cluster, stuck), leader });
   return { outcome, problem: { kind: 'stuck', node: stuck, logLine: refusalIn(lines), ...cause } };
 }
 

@@ -32,7 +32,7 @@ import { isVersionPath, mergeVersions, resolveBinaries } from '../../cluster/top
 import { settingLabel } from '../../cluster/components/settings.js';
 import { withoutReplication } from '../../cluster/topology/replication.js';
 import { maskScenario } from './mask.js';
-import { resolveNodeNames, showNodesInIssues } from './node-names.js';
+import { findTypedKey, nameTargets } from './node-names.js';
 import { StandIns } from './stand-ins.js';
 import { learnOwnTexts, restoreOriginals } from './stored.js';
 import { singleSteps } from './steps.js';
@@ -161,12 +161,18 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
       checksVersions || (chosen.suite ?? chosen.versions) === undefined,
     );
   if (hasRun) return { scenario, file, source: text };
-  const unknownNodes = await resolveNodeNames(scenario, {
-    isTyped: !builtIn && !scenario.hasResolvedNames,
-    hasOwnFirstLeader: writtenStack.firstLeader !== undefined,
-  });
-  if (unknownNodes.length > 0) throw refusal(file, locateIssues(unknownNodes, source), INVALID);
-  if (scenario.stack.nodeNames) scenario.hasResolvedNames = true;
+  const { nodeNames, firstLeader } = scenario.stack;
+  nameTargets(scenario, !builtIn || scenario.hasMemberNames === true);
+  // The first leader of a stack file has its key already.
+  if (
+    nodeNames &&
+    firstLeader !== undefined &&
+    writtenStack.firstLeader !== undefined &&
+    !builtIn &&
+    !scenario.hasMemberNames
+  )
+    scenario.stack.firstLeader = findTypedKey(firstLeader, nodeNames);
+  if (nodeNames) scenario.hasMemberNames = true;
   const problems = await (userStack?.project
     ? findWrongNodes(scenario, writtenStack, source)
     : problemsOnStack(scenario, source, checksVersions, awaitsCluster));
@@ -330,7 +336,7 @@ export async function problemsOnStack(
     const message = addOn.problem?.(context.topology, value);
     if (message) issues.push({ path: ['stack', key], message });
   }
-  return locateIssues(showNodesInIssues(issues, scenario.stack.nodeNames), source);
+  return locateIssues(issues, source);
 }
 
 function locateIssues(issues: readonly Issue[], source: Places): Problem[] {

@@ -16,7 +16,7 @@ async function load(nodeNames: object, written: Partial<ScenarioInput>): Promise
 
 const kill = (target: string): Partial<ScenarioInput> => ({ steps: [{ fault: 'kill', target }] });
 
-it("takes the user's names in every key that names a node", async () => {
+it("takes a member's name or its key wherever a node is named", async () => {
   const scenario = await load(OWN, {
     stack: { firstLeader: 'pg1' },
     steps: [
@@ -35,12 +35,12 @@ it("takes the user's names in every key that names a node", async () => {
   expect(scenario).toMatchObject({
     stack: { firstLeader: 'patroni1' },
     steps: [
-      { target: 'patroni3' },
-      { lead: 'patroni2' },
-      { target: 'leader', candidate: 'patroni3' },
-      { parallel: [{ target: 'patroni1, etcd1', from: 'patroni3' }, { target: 'patroni2' }] },
+      { target: 'node-3' },
+      { lead: 'pg2.example.com' },
+      { target: 'leader', candidate: 'node-3' },
+      { parallel: [{ target: 'pg1, etcd1', from: 'node-3' }, { target: 'pg2.example.com' }] },
     ],
-    expect: { winner: 'patroni3' },
+    expect: { winner: 'node-3' },
   });
 });
 
@@ -51,9 +51,17 @@ it("has the user's names in its errors", async () => {
 
 describe('with names like ours', () => {
   it("a name is the user's, also when the stored scenario runs again", async () => {
-    const scenario = await load(LIKE_OURS, kill('patroni1'));
+    const scenario = await load(LIKE_OURS, { ...kill('patroni1'), stack: { firstLeader: 'patroni1' } });
     const again = await parseScenario(stringify(scenario), 'scenario.yaml', { isToRun: true });
-    expect([scenario.steps, again.scenario.steps]).toMatchObject([[{ target: 'patroni2' }], [{ target: 'patroni2' }]]);
+    for (const one of [scenario, again.scenario])
+      expect(one).toMatchObject({ stack: { firstLeader: 'patroni2' }, steps: [{ target: 'patroni1' }] });
+  });
+
+  it('a scenario that 0.16.0 has stored hits the same node', async () => {
+    const expected = { leader: 'any', writeOutage: 'any' };
+    const stored = { name: 'mine', stack: { nodeNames: LIKE_OURS }, ...kill('patroni2'), expect: expected };
+    const { scenario } = await parseScenario(stringify({ ...stored, hasResolvedNames: true }), 'scenario.yaml');
+    expect(scenario.steps).toMatchObject([{ target: 'patroni1' }]);
   });
 
   it('one that only we have is refused', async () => {
@@ -63,6 +71,6 @@ describe('with names like ours', () => {
   it('a built-in scenario keeps the nodes that it was written for', async () => {
     const userStack = await stackFrom({ nodeNames: LIKE_OURS }, '');
     const { stack, expect: expected } = await loadToRun(await findScenario('paused-switchover'), { userStack });
-    expect([stack.firstLeader, expected.winner]).toEqual(['patroni1', 'patroni2']);
+    expect([stack.firstLeader, expected.winner]).toEqual(['patroni1', LIKE_OURS.patroni2]);
   });
 });

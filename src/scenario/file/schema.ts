@@ -20,7 +20,7 @@ import { expectSchema } from './expect-schema.js';
 import { builtInShape } from './built-in-schema.js';
 import { filesSaySchema } from './files-say.js';
 import { acceptanceSchema } from './acceptance-schema.js';
-import { SCOPE } from '../../core/node-names.js';
+import { SCOPE, toSafeNames } from '../../core/node-names.js';
 
 /** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */
 
@@ -92,11 +92,10 @@ const plainSchema = z.strictObject({
         .optional()
         .describe("Patroni's name for the cluster, as patronictl takes it. By default it is chaos."),
       nodeNames: z
-        .record(z.string().regex(/^[a-z]+\d$/), z.string().min(1))
+        .record(z.string().regex(/^[a-z]+\d?$/), z.string().min(1))
+        .overwrite(toSafeNames)
         .optional()
-        .describe(
-          'Your name for each node, for results and targets: patroni1: db1. The other keys of a stack use ours.',
-        ),
+        .describe('The name of each Patroni member, by the key that its node has in the stack: patroni1: db1.'),
       routes: z
         .array(z.string(), { error: 'expected a list of routes: [haproxy, libpq]' })
         .min(1, 'expected at least one route')
@@ -189,13 +188,11 @@ const plainSchema = z.strictObject({
     .optional()
     .meta({ readOnly: true })
     .describe("It is an application's test, which gave these keys of `expect`: written by the library."),
-  hasResolvedNames: z
+  hasMemberNames: z
     .literal(true)
     .optional()
     .meta({ readOnly: true })
-    .describe(
-      'Its steps name the nodes as the test cluster does, and not by `stack.nodeNames`: written by the harness.',
-    ),
+    .describe('Its steps have the names of `stack.nodeNames`, and its `stack` only the keys: written by the harness.'),
   testFunctions: z
     .array(z.string())
     .optional()

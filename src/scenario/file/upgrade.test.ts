@@ -111,7 +111,6 @@ it.each<[object, object]>([
   const today = await load({
     steps,
     isWorstCase: true,
-    hasResolvedNames: true,
     expect: { ...any, excusedBugs: [], ...limits },
   });
   expect(await load({ steps, expect: { ...any, drill } })).toEqual(today);

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import { isMapping } from '../../cluster/topology/pass-through-settings.js';
@@ -6,6 +7,9 @@ import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { upgradeTarget } from '../../history/upgrade.js';
 import type { FileRemark } from './files-say.js';
 import { upgradeDrill } from './upgrade-drill.js';
+import { sectionOf } from '../../cluster/components/patroni/values.js';
+import { toSafeNames, type NodeNames } from '../../core/node-names.js';
+import { upgradeNames } from '../../history/upgrade-names.js';
 
 // These functions get YAML that no schema has checked yet. What they do not recognize stays, for the schema to refuse.
 
@@ -39,12 +43,32 @@ export function upgradeStack(stored: unknown): unknown {
   });
 }
 
-/** Up to 0.15, the user's names of the nodes stood with what the files say, and no step could use them. */
+/** The fields of a step that hold the user's own text. */
+const OWN_TEXTS = new Set(['exec', 'sql', 'undo', 'expect', 'waitForLog']);
+
+/** The members' names of a stored scenario whose steps and history have keys. Up to 0.15 they stood in `filesSay`. */
+export function findFormerNames(stored: unknown): NodeNames {
+  const isResolved = valueAt(upgradeDrill(stored), ['hasResolvedNames']) === true;
+  const names = valueAt(stored, ['filesSay', 'nodeNames']) ?? (isResolved && valueAt(stored, ['stack', 'nodeNames']));
+  const { data } = z.record(z.string(), z.string()).safeParse(names);
+  return data && toSafeNames(data);
+}
+
 function upgradeNodeNames(stored: unknown): unknown {
-  if (!isMapping(stored) || !isMapping(stored['filesSay']) || !isMapping(stored['stack'])) return stored;
-  const { nodeNames, ...filesSay } = stored['filesSay'];
-  if (nodeNames === undefined) return stored;
-  return { ...stored, stack: { ...stored['stack'], nodeNames }, filesSay, hasResolvedNames: true };
+  if (!isMapping(stored)) return stored;
+  const nodeNames = findFormerNames(stored);
+  const { hasResolvedNames: _isResolved, ...scenario } = stored;
+  if (!nodeNames) return scenario;
+  return updateKeys(
+    { ...scenario, hasMemberNames: true },
+    {
+      stack: (stack) => ({ ...sectionOf(stack), nodeNames }),
+      filesSay: (filesSay) =>
+        Object.fromEntries(Object.entries(sectionOf(filesSay)).filter(([key]) => key !== 'nodeNames')),
+      steps: (steps) => upgradeNames(steps, nodeNames, (field) => OWN_TEXTS.has(field)),
+      expect: (expect) => updateKeys(expect, { winner: (winner) => upgradeNames(winner, nodeNames) }),
+    },
+  );
 }
 
 function upgradeFilterRemark(stored: unknown): unknown {

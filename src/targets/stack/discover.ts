@@ -5,6 +5,7 @@ import type { Engine } from '../../infra/docker/engine.js';
 import { RUN_LABEL } from '../../infra/docker/labels.js';
 import type { Topology } from '../../cluster/topology/topology.js';
 import type { Cluster, PublishedPort, StackNetwork, StackNode } from '../../cluster/components/cluster.js';
+import { findKey } from '../../core/node-names.js';
 
 export const SERVICE_LABEL = 'com.docker.compose.service';
 const EVERY_ADDRESS = ['', '0.0.0.0', '::'];
@@ -18,7 +19,7 @@ export async function discover(
   const containers = await engine.docker.listContainers({ all: true, filters: { label: [`${RUN_LABEL}=${runId}`] } });
   const inspected = await Promise.all(containers.map(({ Id }) => engine.docker.getContainer(Id).inspect()));
   const nodes = topology.services.map((service): StackNode => {
-    const container = inspected.find(({ Config }) => Config.Labels[SERVICE_LABEL] === service.name);
+    const container = inspected.find(({ Config }) => Config.Labels[SERVICE_LABEL] === findKey(service));
     if (!container)
       throw new EnvironmentError(`compose started no container for ${service.name}`, { code: 'NODE_MISSING' });
     const [network] = Object.values(container.NetworkSettings.Networks);
@@ -27,9 +28,10 @@ export async function discover(
       const host = published ? hostOf(published, engine) : engine.host;
       return [port, { host, port: Number(published?.HostPort ?? 0), container: number }];
     });
-    const { name, role, site } = service;
+    const { name, key, role, site } = service;
     return {
       name,
+      ...(key !== undefined && { key }),
       role,
       ...(site && { site }),
       ref: { via: 'docker', id: container.Id },

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
+import { nodeOf, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { isLeader, isStreaming, type PatroniStatus } from '../../cluster/components/patroni/client.js';
 import type { StackSettings } from '../../cluster/components/settings.js';
 import { ChaosError, EnvironmentError, ExitCode } from '../../core/errors.js';
@@ -19,6 +19,7 @@ import { LOOK_EVERY_MS, proxyChecks } from './no-route.js';
 import { wayChecks } from './no-way.js';
 import type { DcsLooks } from './no-dcs.js';
 import type { Refusals } from './refusals.js';
+import { findKey } from '../../core/node-names.js';
 
 /** The user's configuration forms no cluster that clients can use: exit 1, or 2 if that is not certain. */
 export class NoClusterError extends ChaosError {
@@ -67,6 +68,7 @@ export async function awaitNoCluster(
 ): Promise<NoClusterError> {
   const { layout: written, founders = [] } = cluster.topology.twin ?? {};
   const layout = layoutSchema.parse(written);
+  const founding = founders.map((name) => nodeOf(cluster, name));
   const routes = [...proxyChecks(docker, cluster, settings), ...wayChecks(docker, cluster)];
   for (;;) {
     await sleep(LOOK_EVERY_MS, signal);
@@ -83,28 +85,25 @@ export async function awaitNoCluster(
     );
     const ofDcs = await dcs.look(unready.map(({ node }) => node)).catch(() => []);
     if (ofDcs.length > 0) return noClusterOf(primaries, ofDcs, refusals);
-    const inLogs = unready.map(async ({ node: { name, ref } }) => {
-      const leader = founders.find((one) => clusterOf(layout, one) === clusterOf(layout, name));
-      const lines = await lastLogLines(docker, containerIdOf({ ref }), LOG_LINES);
-      return leader === undefined
-        ? withoutFounder(layout, name, lines)
-        : explainLog(
-            leader === name
-              ? lines
-              : withoutRewindChecks(lines, cluster.nodes.find((one) => one.name === leader)?.ip ?? ''),
-            {
-              layout,
-              node: name,
-              leader,
-            },
-          );
+    const inLogs = unready.map(async ({ node }) => {
+      const leader = founding.find((one) => clusterOf(layout, one) === clusterOf(layout, node));
+      const lines = await lastLogLines(docker, containerIdOf(node), LOG_LINES);
+      if (leader === undefined) return withoutFounder(layout, node, lines);
+      return explainLog(leader.name === node.name ? lines : withoutRewindChecks(lines, leader.ip), {
+        layout,
+        node,
+        leader,
+      });
     });
     // A founder is a primary before it takes the leader key, and fails HAProxy's check until then.
     const hasKey = statuses.some((status) => status && isLeader(status) && !status.cluster_unlocked);
     const only = hasKey && primaries.length === 1 ? primaries[0] : undefined;
     const looks = await Promise.allSettled([...inLogs, ...routes.map((check) => check(only, unready.length === 0))]);
     const problems = [
-      ...furtherPrimaries(layout, primaries),
+      ...furtherPrimaries(
+        layout,
+        primaries.map((name) => nodeOf(cluster, name)),
+      ),
       ...namesakes(layout, members),
       ...looks.flatMap((look) => (look.status === 'fulfilled' && look.value ? [look.value] : [])),
     ];
@@ -118,38 +117,40 @@ export function noClusterOf(primaries: string[], problems: ClusterProblem[], { i
   return new NoClusterError({ primaries, problems, ...(ignored.length > 0 && { ignoredLines: ignored }) });
 }
 
-function clusterOf({ nodes }: Layout, node: string): number {
-  return nodes[node]?.cluster ?? 1;
+function clusterOf({ nodes }: Layout, node: StackNode): number {
+  return nodes[findKey(node)]?.cluster ?? 1;
 }
 
 /** Those of the smaller clusters. */
-function furtherPrimaries(layout: Layout, primaries: readonly string[]): ClusterProblem[] {
-  const size = (node: string): number =>
-    Object.keys(layout.nodes).filter((other) => clusterOf(layout, other) === clusterOf(layout, node)).length;
-  const [first = '', ...others] = primaries.toSorted((a, b) => size(b) - size(a));
+function furtherPrimaries(layout: Layout, primaries: readonly StackNode[]): ClusterProblem[] {
+  const size = (node: StackNode): number =>
+    Object.values(layout.nodes).filter(({ cluster = 1 }) => cluster === clusterOf(layout, node)).length;
+  const [first, ...others] = primaries.toSorted((a, b) => size(b) - size(a));
+  if (!first) return [];
   return others
     .filter((node) => clusterOf(layout, node) !== clusterOf(layout, first))
     .map((node) => ({
-      node,
-      text: `${node} has formed a cluster of its own, and is a primary beside ${first}`,
-      setting: `nodes.${node}.cluster`,
+      node: node.name,
+      text: `${node.name} has formed a cluster of its own, and is a primary beside ${first.name}`,
+      setting: `nodes.${findKey(node)}.cluster`,
     }));
 }
 
 /** Patroni refuses a name that is in use, but not if both nodes start at once. */
 function namesakes({ nodes }: Layout, members: readonly Member[]): ClusterProblem[] {
-  const running = members.flatMap(({ node, status }) => (status ? [node.name] : []));
+  const running = members.flatMap(({ node, status }) => (status ? [node] : []));
   return running.flatMap((node) => {
-    const name = nodes[node]?.name ?? node;
-    if (name === node || !running.includes(name)) return [];
-    return [{ node, text: `${node} and ${name} run under one name`, setting: `nodes.${node}.name` }];
+    const other = running.find((one) => one !== node && findKey(one) === nodes[findKey(node)]?.name);
+    if (!other) return [];
+    const text = `${node.name} and ${other.name} run under one name`;
+    return [{ node: node.name, text, setting: `nodes.${findKey(node)}.name` }];
   });
 }
 
-function withoutFounder({ nodes }: Layout, node: string, lines: readonly string[]): ClusterProblem | undefined {
+function withoutFounder({ nodes }: Layout, node: StackNode, lines: readonly string[]): ClusterProblem | undefined {
   const logLine = lines.findLast((line) => line.includes('waiting for leader to bootstrap'));
   if (logLine === undefined) return undefined;
   const isSplit = Object.values(nodes).some(({ cluster = 1 }) => cluster !== 1);
-  const text = `no node of the cluster of ${node} can become the leader`;
-  return { node, text, logLine, ...(isSplit && { setting: `nodes.${node}.cluster` }) };
+  const text = `no node of the cluster of ${node.name} can become the leader`;
+  return { node: node.name, text, logLine, ...(isSplit && { setting: `nodes.${findKey(node)}.cluster` }) };
 }

@@ -12,6 +12,7 @@ import { waitFor, type Seen, type WaitOptions } from '../../core/wait.js';
 import type { ClusterProblem } from '../../history/no-cluster.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
+import { findKey } from '../../core/node-names.js';
 
 type Twin = Omit<Cluster, 'versions'>;
 
@@ -120,10 +121,10 @@ export class DcsLooks {
     this.excused.set(node.name, excused);
     const logLine = lines.findLast((line) => OF_REQUEST.test(line))?.trim();
     if (failures < excused + 2 || logLine === undefined) return [];
-    const [broken] = this.walk.from(node.name).breaks;
+    const [broken] = this.walk.from(findKey(node)).breaks;
     if (!broken && /time(d )?out/i.test(logLine)) return [];
     const text = `${node.name} cannot use the DCS${broken ? `: ${broken.host} ${broken.why}` : ''}`;
-    const setting = broken?.setting.path ?? `nodes.${node.name}.dcs`;
+    const setting = broken?.setting.path ?? `nodes.${findKey(node)}.dcs`;
     return [{ node: node.name, text, logLine, setting, sign: broken?.kind === 'api' ? 'dcs-api' : 'dcs-address' }];
   }
 }

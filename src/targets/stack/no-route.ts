@@ -1,4 +1,4 @@
-import { endpointOf, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
+import { endpointOf, nodeOf, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { describeServers, isInService, isUndecided } from '../../cluster/components/haproxy/checked.js';
 import { haproxyServers, type ServerRow } from '../../cluster/components/haproxy/client.js';
 import { after, scopeOf, sectionsOf, type ConfigSection } from '../../cluster/components/haproxy/config-file.js';
@@ -17,6 +17,7 @@ import { describeCheck, predictSyncWaitMs } from './failed-check.js';
 import { variableOf } from './twin-environment.js';
 
 import type Docker from 'dockerode';
+import { findKey } from '../../core/node-names.js';
 
 type Twin = Omit<Cluster, 'versions'>;
 
@@ -45,7 +46,7 @@ export function proxyChecks(docker: Docker, cluster: Twin, settings: StackSettin
   const texts = proxies.map(({ name }) => variableOf(cluster, cluster.topology, name, 'CHAOS_OWN_HAPROXY_CFG'));
   return proxies.flatMap((proxy, index) => {
     const sections = sectionsOf(texts[index] ?? '');
-    const fileName = texts[index] === texts[0] ? 'haproxy' : proxy.name;
+    const fileName = texts[index] === texts[0] ? 'haproxy' : findKey(proxy);
     const { write, read } = listenersOfStack(sections) ?? {};
     if (!write || !read) return [];
     const ports: Port[] = [{ proxy, sections, fileName, settings, name: 'readWrite', listener: write }];
@@ -184,14 +185,15 @@ function explain(
     const text = `port ${port} of HAProxy has no server for the leader ${leader}`;
     return { text, sign: 'write-dead-end', setting: `${fileName}:${stray?.line ?? back.number}` };
   }
-  const node = layoutSchema.parse(cluster.topology.twin?.layout).nodes[leader];
-  const hidden = (['rest', 'postgres'] as const).find((key) =>
-    node?.[key]?.listens?.every((host) => host === 'loopback'),
+  const key = findKey(nodeOf(cluster, leader));
+  const node = layoutSchema.parse(cluster.topology.twin?.layout).nodes[key];
+  const hidden = (['rest', 'postgres'] as const).find((server) =>
+    node?.[server]?.listens?.every((host) => host === 'loopback'),
   );
   return {
     text: `port ${port} of HAProxy does not route to the leader ${leader} (${describeServers(rows)})`,
     sign: 'write-dead-end',
-    setting: hidden ? `nodes.${leader}.${hidden}.listens` : `${fileName}:${own.line}`,
+    setting: hidden ? `nodes.${key}.${hidden}.listens` : `${fileName}:${own.line}`,
   };
 }
 

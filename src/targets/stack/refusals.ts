@@ -12,6 +12,7 @@ import { sleep } from '../../core/wait.js';
 import type { ClusterProblem } from '../../history/no-cluster.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
+import { findKey } from '../../core/node-names.js';
 
 /** A program reads its file at its start, and shares the log with Patroni. */
 const LOG_LINES = 3000;
@@ -58,7 +59,7 @@ export class Refusals {
   private read(): Promise<Look[]> {
     const { nodes, topology } = this.cluster;
     const looks = nodes.flatMap((node) =>
-      (topology.twin?.programs?.[node.name] ?? []).map(async (written): Promise<Look> => {
+      (topology.twin?.programs?.[findKey(node)] ?? []).map(async (written): Promise<Look> => {
         const program = programSchema.parse(written);
         const isMain = node.role === program.program;
         const id = containerIdOf(node);

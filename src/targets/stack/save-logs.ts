@@ -5,7 +5,7 @@ import { readStampedLog } from '../../infra/docker/container-log.js';
 import { RUN_LABEL } from '../../infra/docker/labels.js';
 import { SERVICE_LABEL } from './discover.js';
 
-export type SaveLog = (node: string, lines: Awaited<ReturnType<typeof readStampedLog>>) => Promise<void>;
+export type SaveLog = (service: string, lines: Awaited<ReturnType<typeof readStampedLog>>) => Promise<void>;
 
 /** Gives the log of each container of a stack to `save`. Never throws: it runs after another error, which it must not hide. */
 export async function saveLogs(docker: Docker, runId: string, save: SaveLog): Promise<void> {

@@ -14,6 +14,7 @@ import { unitSchema, type Unit } from '../../cluster/topology/layout.js';
 import { downtimeMs, LONGEST_RESTART_MS } from '../../cluster/topology/twin/unit.js';
 import { execute } from '../../infra/remote/remote.js';
 import { runScript } from '../../infra/remote/remotes.js';
+import { findKey } from '../../core/node-names.js';
 
 /** A supervisor restarts a program within this time. What takes longer is left to the wait for the recovery. */
 const RESTART_MS = 3000;
@@ -35,7 +36,7 @@ export function signalInContainer(node: StackNode, step: Signalled, context: Fau
 function injectionOf(node: StackNode, { process, signal }: Signalled, context: FaultContext): Injection {
   const { twin, supervisor } = context.cluster.topology;
   const isEnded = process === 'patroni' && (signal === 'kill' || signal === 'terminate');
-  const unit = unitSchema.safeParse(valueAt(twin?.layout, ['nodes', node.name, 'unit'])).data;
+  const unit = unitSchema.safeParse(valueAt(twin?.layout, ['nodes', findKey(node), 'unit'])).data;
   if (isEnded && supervisor && unit) {
     // The user's unit may leave it down.
     const undo = { undo: 'execute', ref: node.ref, node: node.name } as const;

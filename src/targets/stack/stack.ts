@@ -36,6 +36,7 @@ import { imageName } from '../../infra/images/build-context.js';
 import { DEVICES_VARIABLE } from '../../cluster/topology/add-ons/disks.js';
 import { readCompose, type ComposeService } from '../../cluster/topology/compose-services.js';
 import { addressOf, interpolate, networkVariables } from '../../cluster/topology/twin/variables.js';
+import { findKey } from '../../core/node-names.js';
 
 /** The name of the network in every compose file of a stack. */
 const STACK_NETWORK = 'cluster';
@@ -247,8 +248,9 @@ function fixedAddresses(topology: Topology, network: StackNetwork): Record<strin
   const { services } = readCompose(topology.composeFile);
   const variables = networkVariables(topology, network);
   const pinned = topology.services
-    .filter(({ name }) => services[name]?.['networks'] !== undefined)
-    .map(({ name }): [string, ComposeService] => [
+    .map(findKey)
+    .filter((name) => services[name]?.['networks'] !== undefined)
+    .map((name): [string, ComposeService] => [
       name,
       { networks: { [STACK_NETWORK]: { ipv4_address: interpolate(addressOf(name), variables) } } },
     ]);

@@ -6,6 +6,7 @@ import { TLS_VARIABLES } from '../../cluster/components/tls.js';
 import { readCompose } from '../../cluster/topology/compose-services.js';
 import type { Topology } from '../../cluster/topology/topology.js';
 import { interpolate, networkVariables } from '../../cluster/topology/twin/variables.js';
+import { findKey } from '../../core/node-names.js';
 
 type Running = Pick<Cluster, 'topology' | 'network' | 'credentials' | 'scope' | 'tls'>;
 
@@ -24,7 +25,8 @@ export function twinVariables({ topology, network, credentials, scope, tls }: Ru
 }
 
 /** A variable of a service as the running stack would have it with that topology; empty if it has none. */
-export function variableOf(cluster: Running, { composeFile }: Topology, service: string, name: string): string {
+export function variableOf(cluster: Running, { composeFile, services }: Topology, node: string, name: string): string {
+  const service = findKey(services.find((one) => one.name === node) ?? { name: node });
   const written = valueAt(readCompose(composeFile).services, [service, 'environment', name]);
   return interpolate(scalarText(written), twinVariables(cluster));
 }

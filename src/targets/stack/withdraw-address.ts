@@ -5,6 +5,7 @@ import { wayOf } from '../../cluster/topology/programs/way.js';
 import { execute } from '../../infra/remote/remote.js';
 import type { FaultContext, Injection, Proof } from '../../scenario/faults/fault.js';
 import { listOtherAddresses, removeOtherAddresses } from '../../scenario/faults/switch-off.js';
+import { findKey } from '../../core/node-names.js';
 
 const STOP_MS = 10_000;
 
@@ -18,7 +19,7 @@ export function withdrawingAddresses(
   node: StackNode,
   context: FaultContext,
 ): Injection {
-  const programs = programsSchema.parse(context.cluster.topology.twin?.programs?.[node.name] ?? []);
+  const programs = programsSchema.parse(context.cluster.topology.twin?.programs?.[findKey(node)] ?? []);
   const services = wayOf({ programs }).movers.map(({ program }) => `/run/service/${program}`);
   if (services.length === 0) return filter();
   const cut = filter(movingAddresses(context.cluster).map(({ address }) => address));

@@ -7,8 +7,10 @@ import { listLimits, type LimitList } from './limits/list-limits.js';
 import { clientOutcomesOf } from './weigh-clients.js';
 import { listMeasurements, type Analysis } from '../measure/analysis.js';
 import type { LimitsInForce } from '../model/limit.js';
+import { nameMembers } from '../../cluster/topology/member-names.js';
 
-export function analyse(written: Scenario, events: readonly HistoryEvent[]): Analysis {
+export function analyse(scenario: Scenario, events: readonly HistoryEvent[]): Analysis {
+  const written = { ...scenario, stack: nameMembers(scenario.stack) };
   const facts = indexFacts(events, written.load);
   facts.nodesWithoutRewind = findNodesWithoutRewind(written.stack, facts.patroniNodes);
   const asked = lazily<{ list: LimitList; inForce: LimitsInForce }>({

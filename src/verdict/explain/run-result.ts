@@ -115,10 +115,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   seen?: NotTested[];
   /** The user's name for the cluster that was copied. */
   scope?: string;
-  /** The user's name for each node of the test cluster. Except for `headline`, the fields have the latter's own. */
-  nodeNames?: Record<string, string>;
-  /** Takes the place of `nodeNames` in a copy that has the user's names in all fields. It is never stored. */
-  shownNames?: Record<string, string>;
+  /** By node: the path of its log in the run directory, where that is not `logs/NODE.log`. */
+  logFiles?: Record<string, string>;
   /** The warnings and untested parts that the user's answers have accepted. */
   accepted?: Acceptance[];
   /** Absent where no log was followed. */

@@ -57,7 +57,6 @@ import { intervalOf } from '../measure/timings.js';
 import { Crashes } from './crashes.js';
 import { wasSuspended } from '../explain/heading/trouble.js';
 import { describeSuspensions } from '../measure/harness/suspensions.js';
-import { showNodesIn } from '../../core/node-names.js';
 
 /** What run.json has in place of a required field whose part has crashed. No report shows it. */
 const CRASHED = {
@@ -160,7 +159,6 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(restart && { restart }),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
     ...(scenario.stack.clusterName !== undefined && { scope: scenario.stack.clusterName }),
-    ...(scenario.stack.nodeNames && { nodeNames: scenario.stack.nodeNames }),
     ...(scenario.userOptions && { userOptions: scenario.userOptions }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.project &&
@@ -204,8 +202,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
 /** What the heading has pushed aside opens the details: why a run was aborted, or the outage beside a test's result. */
 function headResult(result: RunResult): Pick<RunResult, 'headline' | 'details'> {
   const { text } = writeHeadline(result);
-  // A test's own message has the user's names already.
-  const headline = (result.verdict !== 'pass' && describeTest(result)) || showNodesIn(text, result.nodeNames);
+  const headline = (result.verdict !== 'pass' && describeTest(result)) || text;
   const aside = result.headline || (describeTest(result) !== null && tellWrites(result)?.sentence);
   if (!aside || text.includes(aside)) return { headline };
   return { headline, details: [aside, result.details].filter(Boolean).join(' ') };

@@ -7,7 +7,7 @@ import { soft, strong, type Block, type Row, type Section, type Text } from './d
 import { wrap } from './terminal/text.js';
 import type { Interval } from '../../core/interval.js';
 import { plural } from '../../core/units.js';
-import { locateLog } from './node-names.js';
+import { locateLog } from './log-file.js';
 
 type Clock = Pick<Decisions, 'faultMs'>;
 

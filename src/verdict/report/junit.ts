@@ -8,7 +8,6 @@ import type { ResultContext } from './result/context.js';
 import { formatResult } from './result/result.js';
 import { formatTestError } from './test-errors.js';
 import type { Check } from '../checks/result.js';
-import { renameNodes } from './node-names.js';
 
 /**
  * JUnit as GitHub and GitLab read it: a suite per scenario, a case per check. Inconclusive is `skipped` with its
@@ -21,7 +20,7 @@ export function renderJUnit(
   contexts: readonly ResultContext[] = [],
   top?: { name: string; cases: readonly Case[]; stamp: VersionStamp },
 ): string {
-  const suites = results.map(renameNodes).map((result, index) => {
+  const suites = results.map((result, index) => {
     const drawn = formatResult(result, contexts[index] ?? {}, { width: 80, color: false }).trimEnd();
     return { result, drawn, cases: casesOf(result, drawn) };
   });

@@ -44,7 +44,6 @@ import { hasOnlyCause } from '../explain/heading/heading.js';
 import { FULL_ROOM } from './result/room.js';
 import { formatTestError } from './test-errors.js';
 import { waySection } from './way.js';
-import { renameNodes, renameNodesInEvents } from './node-names.js';
 
 export interface RunDocumentOptions extends Pick<ResultContext, 'reproduce' | 'retry'> {
   /** Files next to the page that it may link to: `run.json`, `logs/patroni1.log`. None by default. */
@@ -90,11 +89,10 @@ export function renderMarkdown(
 
 /** The report of a run, from which the page, the Markdown and the terminal's summaries are made. */
 export function describeRun(
-  stored: RunResult,
-  recorded: readonly HistoryEvent[],
+  judged: RunResult,
+  events: readonly HistoryEvent[],
   { beside = [], parent, ...context }: RunDocumentOptions = {},
 ): RunDocument {
-  const [judged, events] = [renameNodes(stored), renameNodesInEvents(recorded, stored.nodeNames)];
   const { reproduce } = context;
   const isMeasured = wasMeasured(judged, events);
   const { headline, measurements, rows } = drawResult(

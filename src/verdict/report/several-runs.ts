@@ -4,7 +4,6 @@ import { foldVerdicts } from '../checks/fold.js';
 import type { RunResult } from '../explain/run-result.js';
 import { toLines, type Screen } from './document/terminal.js';
 import { count, summarizeWrites, VERDICT_LABELS } from './format.js';
-import { renameNodes } from './node-names.js';
 import type { ResultContext } from './result/context.js';
 import { drawRemarks, listRemarks, type Remark } from './result/remarks.js';
 import { runIndex } from './run-index/run-index.js';
@@ -34,7 +33,7 @@ const MOST_NAMES = 4;
 /** The remarks that several runs have, and those that a run without a printed result must not lose. */
 export function listSharedRemarks(runs: readonly ListedRun[]): SharedRemark[] {
   if (runs.length < 2) return [];
-  const all = runs.flatMap((run) => listRemarks(renameNodes(run.result)).map((remark) => ({ ...run, remark })));
+  const all = runs.flatMap((run) => listRemarks(run.result).map((remark) => ({ ...run, remark })));
   return [...Map.groupBy(all, ({ remark }) => identifyRemark(remark)).values()].flatMap((same) => {
     const [first] = same;
     if (!first) return [];
@@ -101,7 +100,7 @@ export function formatOverall(results: readonly RunResult[], unrun: number, scre
 
 /** A run in one line, without its name. */
 export function describeRun(result: RunResult): string {
-  const summary = result.verdict === 'pass' ? summarizePass(result) : renameNodes(result).headline;
+  const summary = result.verdict === 'pass' ? summarizePass(result) : result.headline;
   return `${VERDICT_LABELS[result.verdict]}, ${summary}`;
 }
 
@@ -118,6 +117,6 @@ function summarizePass(result: RunResult): string {
 
 /** A printed result has its cause already. */
 function describeMiss({ result, isPrinted }: ListedRun): string {
-  const { headline, cause } = renameNodes(result);
+  const { headline, cause } = result;
   return isPrinted ? headline : (cause ?? headline);
 }

@@ -13,6 +13,8 @@ import { recordWait, summarizeOutage, type EndKind, type OutageSummary } from '.
 import { isExplainedByMachine } from '../checks/turning-doubts.js';
 import type { Check } from '../checks/result.js';
 import { upgradeDrillResult } from './upgrade-drill.js';
+import type { NodeNames } from '../../core/node-names.js';
+import { listFormerLogs, upgradeNames } from '../../history/upgrade-names.js';
 
 type Lacking<T, Keys extends keyof T> = Omit<T, Keys> & Partial<Pick<T, Keys>>;
 
@@ -22,6 +24,7 @@ type AddedLater = 'act' | 'tags' | 'broke' | 'hazard' | 'conditions' | 'knownBug
 export type StoredResult = Lacking<Omit<RunResult, 'timings' | 'decisions' | 'checks'>, AddedLater> & {
   checks: StoredCheck[];
   timings: StoredTimings;
+  nodeNames?: Record<string, string>;
   decisions?: Lacking<Omit<Decisions, 'excerpt'>, 'faultMs'> & { excerpt?: Lacking<Excerpt, 'lines'> };
 };
 
@@ -39,7 +42,7 @@ type StoredTimings = Lacking<Timings, 'writeOutages'> & {
  * Gives a stored run.json today's shape, and leaves one of today as it is. It derives a field only from what that
  * release measured. A list that the release did not keep is empty, and a measurement that it lacks stays absent.
  */
-export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult {
+export function upgradeResult({ decisions, nodeNames, ...stored }: StoredResult): RunResult {
   const faults = stored.faults.map((fault) => ({ ...fault, target: upgradeTarget(fault.target) }));
   const result = moveOutageOfTest({
     act: null,
@@ -57,7 +60,34 @@ export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult
     failovers: stored.failovers ?? listMainFailover(stored),
     ...(decisions && { decisions: upgradeDecisions(decisions, faults) }),
   });
-  return upgradeDrillResult(moveFilterRemark(result));
+  return upgradeNodeNames(upgradeDrillResult(moveFilterRemark(result)), nodeNames);
+}
+
+/** These come from the user's files, options and tests, or had the members' names already. */
+const OF_USER: ReadonlySet<string> = new Set<keyof RunResult | 'mistake'>([
+  'mistake',
+  'questions',
+  'laterQuestions',
+  'notTested',
+  'seen',
+  'accepted',
+  'changes',
+  'understood',
+  'scope',
+  'userOptions',
+  'stackFile',
+  'title',
+  'headline',
+  'testErrors',
+]);
+
+/** Up to 0.16, the fields had the keys of the nodes, and `nodeNames` the name for each. */
+function upgradeNodeNames(result: RunResult, names: NodeNames): RunResult {
+  if (!names) return result;
+  // The fix of a mistake was written for the user's files too.
+  const isKept = (field: string, parent: object): boolean =>
+    OF_USER.has(field) || (field === 'fixes' && 'mistake' in parent);
+  return { ...upgradeNames(result, names, isKept), logFiles: listFormerLogs(names) };
 }
 
 function moveFilterRemark(result: RunResult): RunResult {

@@ -8,6 +8,7 @@ import type { SettingOverrides, StackSettings } from '../settings.js';
 import { namesBeside } from '../shared-hosts.js';
 import type { Topology } from '../topology-schema.js';
 import { formatServiceName } from './service.js';
+import { findKey } from '../../../core/node-names.js';
 
 /** Assumed for the Raft entry that ends an expired session, and for the server's timer on a busy machine. */
 const SESSION_END_MS = 500;
@@ -105,10 +106,10 @@ function readInForce(
   const { consulChecks: sessionCheck } = settings;
   const { consulRaftMultiplier: raftMultiplier } = users ?? settings;
   const servers = services.filter(({ role }) => role === 'consul').map(({ name }) => name);
-  const asksServer = (name: string): boolean =>
-    (!twin || valueAt(twin.layout, ['nodes', name, 'agentIsServer']) === true) &&
-    namesBeside(services, name).some((one) => servers.includes(one));
-  const agentIsServer = services.some(({ name, role }) => role === 'patroni' && asksServer(name));
+  const asksServer = (node: Topology['services'][number]): boolean =>
+    (!twin || valueAt(twin.layout, ['nodes', findKey(node), 'agentIsServer']) === true) &&
+    namesBeside(services, node.name).some((one) => servers.includes(one));
+  const agentIsServer = services.some((node) => node.role === 'patroni' && asksServer(node));
   const cleansUp = (twin ? settings : users)?.consulCleanupDeadServers === true && servers.length >= FEWEST_FOR_REMOVAL;
   return {
     ...(sessionCheck !== '' && { sessionCheck }),

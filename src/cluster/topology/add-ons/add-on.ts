@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { Topology } from '../../components/topology-schema.js';
 import { withDebianPackages } from '../../../core/packages.js';
 import { joined, type ComposeService } from '../compose-services.js';
+import type { NodeNames } from '../../../core/node-names.js';
 
 /** A stack as an add-on finds it: with its number of nodes, its proxies, and the add-ons before it. */
 export interface StackPlan {
@@ -9,6 +10,8 @@ export interface StackPlan {
   /** The services and volumes of its compose file. */
   compose: Record<string, ComposeService>;
   volumes: Record<string, unknown>;
+  /** The plan has only keys, until member-names.ts has given it these. */
+  names?: NodeNames;
 }
 
 /** An optional part of any stack. Its name in registry.ts is its key below `stack:`, where `false` leaves it out. */

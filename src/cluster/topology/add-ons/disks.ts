@@ -3,6 +3,7 @@ import { isDcs } from '../../components/dcs-models.js';
 import { KEEPER_TARGET, volumeOptions } from '../../../infra/docker/disk-keeper.js';
 import { imageName } from '../../../infra/images/build-context.js';
 import { changeNodes, defineAddOn } from './add-on.js';
+import { nameNode } from '../../../core/node-names.js';
 
 /** The bring-up sets this variable to the result of `makeDisks`. */
 export const DEVICES_VARIABLE = 'PATRONI_CHAOS_DEVICES';
@@ -16,12 +17,15 @@ export const disks = defineAddOn({
     const nodes = topology.services.filter(({ role }) => role === 'patroni' || isDcs(role)).map(({ name }) => name);
     const onDisk = (node: string): [string, object] => [
       node,
-      { ...(plan.volumes[node] as object), driver_opts: volumeOptions(`\${${DEVICES_VARIABLE}}`, node) },
+      {
+        ...(plan.volumes[node] as object),
+        driver_opts: volumeOptions(`\${${DEVICES_VARIABLE}}`, nameNode(node, plan.names)),
+      },
     ];
     // Compose does not start it. It is listed so that its image is built with the others.
     const keeper = { image: imageName(KEEPER_TARGET, `\${${topology.run.imageTag}}`), profiles: ['tools'] };
     return {
-      topology: { ...topology, disks: nodes },
+      topology: { ...topology, disks: nodes.map((node) => nameNode(node, plan.names)) },
       compose: { ...plan.compose, disks: keeper },
       volumes: { ...plan.volumes, ...Object.fromEntries(nodes.map(onDisk)) },
     };

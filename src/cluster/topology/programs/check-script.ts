@@ -25,7 +25,7 @@ recovery() {
 leader() {
   local got
   got=$($limit patronictl list -f tsv 2> /dev/null) || { echo none; return; }
-  grep -w "$1" <<< "$got" | grep -q Leader && echo primary || echo replica
+  grep Leader <<< "$got" | cut -f2 | grep -qxF "$1" && echo primary || echo replica
 }`;
 
 /** For Compose. */
@@ -60,7 +60,7 @@ function commandOf(probe: Probe, program: Program, context: RunnerContext): stri
     case 'recovery':
       return `recovery ${context.addressOf(program.host, USUAL_PORTS.postgres)}`;
     case 'leader':
-      return `leader ${program.host}`;
+      return `leader ${context.nameMember(program.host)}`;
     case 'process':
       return processCommand(probe, program, context);
   }

@@ -13,6 +13,8 @@ export interface RunnerContext {
   addressOf(host: string, port?: number): string;
   /** The text for Compose: `$` is escaped, and each stand-in is replaced as by `addressOf`, with the port after it. */
   resolve(text: string): string;
+  /** The name of the member on a host. */
+  nameMember(host: string): string;
   hasTls(part: TlsPart): boolean;
   /** Whether a program of this host runs in the same container, and so shares its processes and its loopback. */
   isInContainer(program: Program['program'] | 'patroni'): boolean;

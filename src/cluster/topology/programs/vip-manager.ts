@@ -63,7 +63,7 @@ function linesOf({ file = '', host, version }: Program, context: RunnerContext):
   // Only an etcd of ours has logins. Another one lets each client in.
   const logsIn = context.hasTls('etcd') && dcsType.value.startsWith('etcd');
   const added: Partial<Record<SettingName, string>> = {
-    ...(!value && { 'trigger-value': host }),
+    ...(!value && { 'trigger-value': context.nameMember(host) }),
     ...(logsIn && { 'etcd-user': TLS_USER, 'etcd-password': PASSWORD }),
   };
   const ours: Partial<Record<SettingName, string>> = {
@@ -77,6 +77,7 @@ function linesOf({ file = '', host, version }: Program, context: RunnerContext):
     const setting = settingOf(name);
     // With the user's mask, the holder would use the address as its source in the twin's larger subnet.
     if (setting === 'netmask' && /^-?\d+$/.test(own)) return '32';
+    if (setting === 'trigger-value') return context.nameMember(own);
     return (setting && ours[setting]) ?? own;
   };
   const lines = file.split('\n').map(() => '');

@@ -9,6 +9,7 @@ const context: RunnerContext = {
   programs: [],
   prefixLength: '16',
   addressOf: (host) => host,
+  nameMember: (host) => host,
   resolve: escaped,
   hasTls: () => false,
   isInContainer: (program) => program === 'patroni',

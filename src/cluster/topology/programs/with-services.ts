@@ -10,6 +10,7 @@ import type { RunnerContext } from './runner.js';
 import { RUNNERS } from './runners.js';
 import { ADDRESS_STAND_IN } from './stand-ins.js';
 import { supervised, supervisorsOf } from './supervised.js';
+import { nameNode } from '../../../core/node-names.js';
 
 const WITH_PORT = new RegExp(`${ADDRESS_STAND_IN.source}(:(\\d+))?`, 'g');
 
@@ -40,7 +41,7 @@ export function findLongestRetryMs(programs: readonly Program[]): number {
 }
 
 function serviceOf(
-  { compose, topology }: StackPlan,
+  { compose, topology, names }: StackPlan,
   container: ProgramContainer,
   programs: readonly Program[],
   hosts: TwinHosts,
@@ -50,11 +51,12 @@ function serviceOf(
     return runner ? [{ program, runner }] : [];
   });
   const hasTls: RunnerContext['hasTls'] = (part) => topology.tls?.includes(part) ?? false;
+  const nameMember = (host: string): string => nameNode(host, names);
   const services = running.map(
     ({ program, runner }) =>
       [
         program.program,
-        runner.service(program, { ...contextOf(program, { container, programs, hosts }), hasTls }),
+        runner.service(program, { ...contextOf(program, { container, programs, hosts }), hasTls, nameMember }),
       ] as const,
   );
   const movesAddress = container.programs.some(({ program }) => isMover(program));
@@ -82,7 +84,7 @@ function sysctlsOf({ programs }: ProgramContainer): Record<string, string> {
 function contextOf(
   { program }: Program,
   { container, programs, hosts }: { container: ProgramContainer; programs: readonly Program[]; hosts: TwinHosts },
-): Omit<RunnerContext, 'hasTls'> {
+): Omit<RunnerContext, 'hasTls' | 'nameMember'> {
   const addressOf = (host: string, port?: number): string => hosts.addressFor(host, { port, program });
   return {
     programs,

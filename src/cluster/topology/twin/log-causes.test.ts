@@ -2,6 +2,8 @@ import { expect, it } from 'vitest';
 import { ACCOUNTS, layoutWith } from '../testing/layouts.js';
 import { explainLog, refusalIn, withoutRewindChecks } from './log-causes.js';
 
+const DB1 = { name: 'db1', key: 'patroni1' };
+const DB2 = { name: 'db2', key: 'patroni2' };
 const at = (host: string): string => `connection to server at "${host}", port 5432 failed:`;
 const STREAM = `FATAL:  could not connect to the primary server: ${at('192.0.2.2')}`;
 const PATRONI = 'psycopg2.OperationalError:';
@@ -12,8 +14,8 @@ const NO_SESSION = 'FATAL:  no pg_hba.conf entry for host "192.0.2.1", user "pos
 const accounts = { ...ACCOUNTS, replication: { user: 'replicator', password: 9 } };
 const situation = {
   layout: layoutWith({ patroni2: { postgres: { accounts } } }),
-  node: 'patroni1',
-  leader: 'patroni2',
+  node: DB1,
+  leader: DB2,
 };
 
 it.each([
@@ -42,8 +44,8 @@ it("blames the line for replication where Patroni's own session for the timeline
   const line =
     'psycopg2.OperationalError: connection to server at "192.0.2.12", port 5432 failed: FATAL:  no pg_hba.conf entry ' +
     'for replication connection from host "192.0.2.11", user "replicator", no encryption';
-  const cause = explainLog([line], { layout: { nodes: {} }, node: 'patroni1', leader: 'patroni2' });
-  expect(cause?.text).toBe('pg_hba of patroni2 does not let patroni1 replicate');
+  const cause = explainLog([line], { layout: { nodes: {} }, node: DB1, leader: DB2 });
+  expect(cause?.text).toBe('pg_hba of db2 does not let db1 replicate');
 });
 
 it('takes a refused check for a rewind as no obstacle to a new replica', () => {

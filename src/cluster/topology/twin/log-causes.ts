@@ -1,21 +1,34 @@
 import type { ClusterProblem } from '../../../history/no-cluster.js';
 import type { Layout, NodeLayout } from '../layout.js';
+import { findKey } from '../../../core/node-names.js';
+import type { StackNode } from '../../components/cluster.js';
+
+type Member = Pick<StackNode, 'name' | 'key'>;
 
 interface Situation {
   layout: Layout;
   /** The node whose log it is. */
-  node: string;
+  node: Member;
   /** The node that it follows. */
-  leader?: string | null | undefined;
+  leader?: Member | undefined;
 }
 
 type Explanation = Pick<ClusterProblem, 'text' | 'setting' | 'sign'>;
+
+/** `node` and `leader` are keys of the layout. A text has their names. */
+interface Pair {
+  layout: Layout;
+  node: string;
+  leader: string;
+  name: string;
+  leaderName: string;
+}
 
 interface Cause {
   /** A line has to match all of them. */
   patterns: readonly RegExp[];
   /** Undefined where the layout is sound, so that the line may be of a passing state. */
-  explain(situation: { layout: Layout; node: string; leader: string }): Explanation | undefined;
+  explain(situation: Pair): Explanation | undefined;
 }
 
 const REPLICATION = /pg_basebackup: |could not connect to the primary server/;
@@ -35,24 +48,25 @@ const AS_SUPERUSER = /^(?!.*replication connection).*user "(?:postgres|user\d+)"
 const CAUSES: readonly Cause[] = [
   {
     patterns: [/there is already a node named/],
-    explain: ({ layout, node }) => {
-      const [second] = Object.entries(layout.nodes).find(([one, { name }]) => name && [one, name].includes(node)) ?? [];
+    explain: ({ layout, node, name }) => {
+      const [second] =
+        Object.entries(layout.nodes).find(([one, own]) => own.name && [one, own.name].includes(node)) ?? [];
       const setting = second === undefined ? `nodes.${node}.rest.announces` : `nodes.${second}.name`;
-      return { text: `${node} does not start, since another node answers under its name`, setting };
+      return { text: `${name} does not start, since another node answers under its name`, setting };
     },
   },
   {
     patterns: [AS_REPLICA, NO_ENTRY],
-    explain: ({ node, leader }) => ({
-      text: `pg_hba of ${leader} does not let ${node} replicate`,
+    explain: ({ leader, name, leaderName }) => ({
+      text: `pg_hba of ${leaderName} does not let ${name} replicate`,
       sign: 'replication-refused',
       setting: `nodes.${leader}.postgres.hba`,
     }),
   },
   {
     patterns: [AS_REPLICA, NO_LOGIN],
-    explain: ({ layout, node, leader }) => ({
-      text: `${leader} refuses the replication login of ${node}`,
+    explain: ({ layout, node, leader, name, leaderName }) => ({
+      text: `${leaderName} refuses the replication login of ${name}`,
       setting: oddAccount(layout, [node, leader], 'replication'),
     }),
   },
@@ -65,16 +79,16 @@ const CAUSES: readonly Cause[] = [
   },
   {
     patterns: [AT_LEADER, NO_ENTRY],
-    explain: ({ node, leader }) => ({
-      text: `pg_hba of ${leader} does not let ${node} in for a rewind`,
+    explain: ({ leader, name, leaderName }) => ({
+      text: `pg_hba of ${leaderName} does not let ${name} in for a rewind`,
       sign: 'rewind-refused',
       setting: `nodes.${leader}.postgres.hba`,
     }),
   },
   {
     patterns: [AT_LEADER, NO_LOGIN],
-    explain: ({ layout, node, leader }) => ({
-      text: `PostgreSQL refuses the login of Patroni on ${node}`,
+    explain: ({ layout, node, leader, name }) => ({
+      text: `PostgreSQL refuses the login of Patroni on ${name}`,
       setting: oddAccount(
         layout,
         [node, leader],
@@ -84,63 +98,67 @@ const CAUSES: readonly Cause[] = [
   },
   {
     patterns: [AT_ITSELF, NO_ENTRY, AS_SUPERUSER, /database "postgres"|authentication failed for user "postgres"/],
-    explain: ({ node }) => ({
-      text: `pg_hba of ${node} locks its own Patroni out`,
+    explain: ({ node, name }) => ({
+      text: `pg_hba of ${name} locks its own Patroni out`,
       sign: 'patroni-locked-out',
       setting: `nodes.${node}.postgres.hba`,
     }),
   },
   {
     patterns: [AT_ITSELF, NO_LOGIN],
-    explain: ({ layout, node, leader }) => {
+    explain: ({ layout, node, leader, name }) => {
       const [own, created] = [node, leader].map((one) => layout.nodes[one]?.postgres?.accounts?.superuser);
       if (own?.password !== null && JSON.stringify(own) === JSON.stringify(created)) return undefined;
       const setting = oddAccount(layout, [node, leader], 'superuser');
-      return { text: `PostgreSQL on ${node} refuses the superuser's login of its Patroni`, setting };
+      return { text: `PostgreSQL on ${name} refuses the superuser's login of its Patroni`, setting };
     },
   },
   {
     patterns: [/FATAL: +could not load \S*pg_hba\.conf/],
-    explain: ({ layout, node }) => {
+    explain: ({ layout, node, name }) => {
       const index = layout.nodes[node]?.postgres?.hba?.findIndex(({ method }) => method === 'invalid') ?? -1;
       const setting = `nodes.${node}.postgres.hba${index < 0 ? '' : `.${index}`}`;
-      return { text: `PostgreSQL on ${node} does not start with its pg_hba`, setting };
+      return { text: `PostgreSQL on ${name} does not start with its pg_hba`, setting };
     },
   },
   {
     patterns: [/OSError: .*Cannot assign requested address/],
-    explain: ({ layout, node }) => explainForeignAddress(layout, node, 'rest'),
+    explain: (pair) => explainForeignAddress(pair, 'rest'),
   },
   {
     patterns: [/could not bind IPv4 address/],
-    explain: ({ layout, node }) => explainForeignAddress(layout, node, 'postgres'),
+    explain: (pair) => explainForeignAddress(pair, 'postgres'),
   },
   {
     patterns: [/waiting on (?:etcd|consul)|Failed to get list of machines|Connection dropped|Connection time-out/],
-    explain: ({ layout, node }) =>
+    explain: ({ layout, node, name }) =>
       layout.nodes[node]?.dcs?.every(({ host, port }) => port !== 'dcs' || host.startsWith('nobody'))
-        ? { text: `${node} lists no address at which the DCS listens`, setting: `nodes.${node}.dcs` }
+        ? { text: `${name} lists no address at which the DCS listens`, setting: `nodes.${node}.dcs` }
         : undefined,
   },
   {
     patterns: [/could not (?:open|read|remove) (?:\w+ )?file ".*\.s\.PGSQL/],
-    explain: ({ node }) => ({
-      text: `pg_rewind on ${node} fails at a socket in the data directory`,
+    explain: ({ node, name }) => ({
+      text: `pg_rewind on ${name} fails at a socket in the data directory`,
       setting: `nodes.${node}.postgres.sockets`,
     }),
   },
   {
     patterns: [/watchdog activation failed|requires watchdog, but/],
-    explain: ({ node }) => ({ text: `${node} cannot activate its watchdog`, setting: `nodes.${node}.watchdog` }),
+    explain: ({ node, name }) => ({ text: `${name} cannot activate its watchdog`, setting: `nodes.${node}.watchdog` }),
   },
 ];
 
 /** The setting of a layout that explains the latest telling line of a node's log, oldest line first. */
-export function explainLog(lines: readonly string[], { layout, node, leader }: Situation): ClusterProblem | undefined {
+export function explainLog(
+  lines: readonly string[],
+  { layout, node, leader = node }: Situation,
+): ClusterProblem | undefined {
+  const pair = { layout, node: findKey(node), leader: findKey(leader), name: node.name, leaderName: leader.name };
   for (const line of lines.toReversed()) {
     const causes = CAUSES.filter(({ patterns }) => patterns.every((pattern) => pattern.test(line)));
-    const [found] = causes.flatMap((cause) => cause.explain({ layout, node, leader: leader ?? node }) ?? []);
-    if (found) return { node, ...found, logLine: line.trim() };
+    const [found] = causes.flatMap((cause) => cause.explain(pair) ?? []);
+    if (found) return { node: node.name, ...found, logLine: line.trim() };
   }
   return undefined;
 }
@@ -164,9 +182,9 @@ function isHostOf({ sharedHosts = [] }: Layout, node: string, host: string): boo
   return host === 'all' || host === node || sharedHosts.some((names) => names.includes(node) && names.includes(host));
 }
 
-function explainUnreachable({ layout, node, leader }: Parameters<Cause['explain']>[0]): Explanation | undefined {
+function explainUnreachable({ layout, node, leader, name, leaderName }: Pair): Explanation | undefined {
   const { listens = ['all'], announces } = layout.nodes[leader]?.postgres ?? {};
-  const text = `${node} cannot reach PostgreSQL on ${leader}`;
+  const text = `${name} cannot reach PostgreSQL on ${leaderName}`;
   if (!isHostOf(layout, leader, node) && !listens.some((host) => isHostOf(layout, leader, host)))
     return { text: `${text}, which does not listen on its address`, setting: `nodes.${leader}.postgres.listens` };
   if (announces && (announces.port !== 'postgres' || !isHostOf(layout, leader, announces.host)))
@@ -175,10 +193,10 @@ function explainUnreachable({ layout, node, leader }: Parameters<Cause['explain'
 }
 
 /** PostgreSQL goes on if it can bind one of its addresses. */
-function explainForeignAddress(layout: Layout, node: string, server: 'rest' | 'postgres'): Explanation | undefined {
+function explainForeignAddress({ layout, node, name }: Pair, server: 'rest' | 'postgres'): Explanation | undefined {
   const listens = layout.nodes[node]?.[server]?.listens ?? ['all'];
   if (listens.some((host) => host === 'loopback' || isHostOf(layout, node, host))) return undefined;
-  return { text: `${node} cannot listen on an address of another host`, setting: `nodes.${node}.${server}.listens` };
+  return { text: `${name} cannot listen on an address of another host`, setting: `nodes.${node}.${server}.listens` };
 }
 
 /** Of two nodes, the account of the one that fewer nodes agree with. */

@@ -6,6 +6,7 @@ import type { Address, HbaRule, Layout, NodeLayout } from '../layout.js';
 import { LOOPBACK, type TwinHosts } from './hosts.js';
 import type { TwinLogins } from './logins.js';
 import { NETWORK, reference } from './variables.js';
+import { nameNode } from '../../../core/node-names.js';
 
 export interface Twin {
   plan: StackPlan;
@@ -25,7 +26,7 @@ export function nodeConfigOf(twin: Twin, node: string): Mapping {
   const { cluster = 1, name, dcs, agentIsServer, watchdog, site, otherKeys = {} } = twin.layout.nodes[node] ?? {};
   const reader = twin.nodes.find((one) => twin.layout.nodes[one]?.postgres?.hbaFrom === 'dynamic');
   const translated = {
-    name,
+    name: name && nameNode(name, twin.plan.names),
     site,
     scope: cluster === 1 ? undefined : `${reference(twin.plan.topology.run.scope)}-${cluster}`,
     ...(dcs && dcsSectionOf(twin, node, dcs)),

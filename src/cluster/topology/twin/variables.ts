@@ -1,5 +1,6 @@
 import { addressFromEnd } from '../../../core/ipv4.js';
 import type { Topology } from '../../components/topology-schema.js';
+import { findKey } from '../../../core/node-names.js';
 
 /** A twin's compose file has variables for its addresses, since the engine chooses the subnet at bring-up. */
 
@@ -32,7 +33,7 @@ export function addressOf(host: string): string {
 /** The values of these variables on a network. */
 export function networkVariables({ services }: Topology, network: typeof NETWORK): Record<string, string> {
   const nobodies = Array.from({ length: NOBODIES }, (_each, index) => `nobody${index}`);
-  const addresses = [...services.map(({ name }) => name), ...nobodies].map(
+  const addresses = [...services.map(findKey), ...nobodies].map(
     (host, index) => [nameOf(host), addressFromEnd(network.subnet, FIRST_PLACE + index)] as const,
   );
   const own = (['name', 'subnet', 'gateway'] as const).map((key) => [nameOf(key), network[key]] as const);

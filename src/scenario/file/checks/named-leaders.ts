@@ -3,10 +3,11 @@ import { membersAt } from '../../../cluster/components/sites.js';
 import { didYouMean, oneOf } from '../../../core/nearest.js';
 import type { Scenario } from '../schema.js';
 import type { Issue, StackContext } from './issue.js';
-import { showNode, type NodeNames } from '../../../core/node-names.js';
+import { nameMembers } from '../../../cluster/topology/member-names.js';
 
 /** A first leader or a winner that the stack does not have, or that no run could bring about. */
-export function namedLeaderIssues({ stack, expect }: Scenario, { topology }: StackContext): Issue[] {
+export function namedLeaderIssues({ stack: written, expect }: Scenario, { topology }: StackContext): Issue[] {
+  const stack = nameMembers(written);
   const [first, { winner, leader }] = [stack.firstLeader, expect];
   const [ofFirst, ofWinner] = [
     ['stack', 'firstLeader'],
@@ -36,10 +37,5 @@ export function namedLeaderIssues({ stack, expect }: Scenario, { topology }: Sta
 
 function unknownNode(name: string | undefined, nodes: readonly string[], path: Issue['path']): Issue[] {
   if (name === undefined || nodes.includes(name)) return [];
-  return [{ path, message: describeUnknownNode(name, nodes) }];
-}
-
-export function describeUnknownNode(name: string, nodes: readonly string[], names?: NodeNames): string {
-  const known = nodes.map((node) => showNode(node, names));
-  return `expected a Patroni node (${oneOf(known)}), got ${name}${didYouMean(name, known)}`;
+  return [{ path, message: `expected a Patroni node (${oneOf(nodes)}), got ${name}${didYouMean(name, nodes)}` }];
 }

@@ -6,6 +6,7 @@ import { SCALAR_NAMES } from '../../../cluster/components/patroni/dynamic-config
 import type { PassThroughSettings } from '../../../cluster/components/settings.js';
 import type { Scenario } from '../schema.js';
 import type { Issue, StackContext } from './issue.js';
+import { findKey } from '../../../core/node-names.js';
 
 /**
  * What Patroni does with parameters that it controls itself (docs/patroni_configuration.rst;
@@ -98,7 +99,7 @@ function unknownNodes(
   passThrough: PassThroughSettings,
   topology: StackContext['topology'],
 ): Issue[] {
-  const nodes = topology.services.filter(({ role }) => role === 'patroni').map(({ name }) => name);
+  const nodes = topology.services.filter(({ role }) => role === 'patroni').map(findKey);
   return Object.keys(passThrough[key] ?? {})
     .filter((node) => !nodes.includes(node))
     .map((node) => ({

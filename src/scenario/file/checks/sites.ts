@@ -4,6 +4,7 @@ import type { FaultStep, Scenario } from '../schema.js';
 import { isHealOf, singleSteps, waitsForFailover } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { stepTraits } from '../../steps/registry.js';
+import { nameNode } from '../../../core/node-names.js';
 
 /** What a stack of two sites cannot do, and steps that do not fit the roles that its sites have by then. */
 export function siteIssues(scenario: Scenario, { topology }: StackContext): Issue[] {
@@ -13,7 +14,7 @@ export function siteIssues(scenario: Scenario, { topology }: StackContext): Issu
   const message = `expected a topology of one cluster, got ${topology.name}`;
   if (expect.bootstrap !== undefined) issues.push({ path: ['expect', 'bootstrap'], message });
   if (stack.postgresqlUpgrade !== undefined) issues.push({ path: ['stack', 'postgresqlUpgrade'], message });
-  if (membersAt(topology.services, SITES[1]).includes(stack.firstLeader ?? ''))
+  if (membersAt(topology.services, SITES[1]).includes(nameNode(stack.firstLeader ?? '', stack.nodeNames)))
     issues.push({
       path: ['stack', 'firstLeader'],
       message: `expected a node of the first site, got ${stack.firstLeader}`,

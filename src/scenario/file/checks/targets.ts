@@ -14,7 +14,6 @@ import { settingsAfter } from './configure.js';
 import type { StackSettings } from '../../../cluster/components/settings.js';
 import { stepTraits } from '../../steps/registry.js';
 import { atSite, hasSites, isSite } from '../../../cluster/components/sites.js';
-import { showNode, type NodeNames } from '../../../core/node-names.js';
 
 /** The role that each selector picks from, and how many nodes of that role it needs to make sense. */
 const NEEDS: Readonly<Record<Selector, { role: Exclude<NodeRole, DcsName> | 'dcs' | 'vip' | 'sites'; count: number }>> =
@@ -159,13 +158,13 @@ function faultIssues(step: FaultStep, path: Issue['path'], stack: StackAtStep): 
   return issues;
 }
 
-export function unknownTarget(target: string, topology: Topology, names?: NodeNames): string {
+function unknownTarget(target: string, topology: Topology): string {
   if (isSelector(target) && NEEDS[target].role === 'sites')
     return `expected topology standby-cluster for ${target}, got ${topology.name}`;
   if (/^all(-nodes)?$/.test(target))
     return `expected a role or a node, got ${target}: for every PostgreSQL, write [leader, all-replicas]`;
   const exists = (selector: Selector) => roleOf(selector, topology) !== undefined;
-  const nodes = topology.services.map(({ name }) => showNode(name, names));
+  const nodes = topology.services.map(({ name }) => name);
   const known = [...new Set([...SELECTORS.filter(exists), ...nodes])];
   const near = didYouMean(target, [...new Set([...known, ...SELECTORS.filter(exists)])]);
   const expected = `expected a target of topology ${topology.name}`;

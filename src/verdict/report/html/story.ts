@@ -6,7 +6,7 @@ import { shownFailovers } from '../shape/failovers.js';
 import { milestonesSeen } from '../shape/milestones-and-phases.js';
 import { MILESTONE_LABELS, moment, formatCount } from '../format.js';
 import { markup, NOTHING, type Markup } from './escape.js';
-import { locateLog } from '../node-names.js';
+import { locateLog } from '../log-file.js';
 
 /** Maximum number of lines around the milestones; the rest is in history.ndjson. */
 const MOST_LINES = 160;

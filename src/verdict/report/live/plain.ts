@@ -2,7 +2,6 @@ import type { FaultStage, HistoryEvent, LogTag } from '../../../history/events.j
 import { describeEvent } from '../describe.js';
 import { newsFilter } from '../shape/event-filter.js';
 import { wrap } from '../terminal/text.js';
-import { showNodesIn, type NodeNames } from '../../../core/node-names.js';
 
 /** Log lines that matter for a failover; the others are only in the history. */
 const SHOWN_TAGS: ReadonlySet<LogTag> = new Set([
@@ -27,14 +26,13 @@ const LATE_MS = 500;
 interface PlainOptions {
   verbose?: boolean;
   width?: number;
-  nodeNames?: NodeNames;
 }
 
 /**
  * Returns the reporter of one run, which gives an event's progress line: `+12.3s  fault  kill leader …`, or null for
  * most events. Observers report with different delays, so a late event gets the time of the line before it.
  */
-export function plainReporter({ verbose = false, width = Infinity, nodeNames }: PlainOptions = {}): (
+export function plainReporter({ verbose = false, width = Infinity }: PlainOptions = {}): (
   event: HistoryEvent,
 ) => string | null {
   const isNews = newsFilter('tag');
@@ -50,9 +48,7 @@ export function plainReporter({ verbose = false, width = Infinity, nodeNames }: 
     shownMs = Math.max(shownMs, event.t);
     const late = shownMs - event.t < LATE_MS ? '' : ` (${((shownMs - event.t) / 1000).toFixed(1)} s earlier)`;
     const head = `${`+${(shownMs / 1000).toFixed(1)}s`.padEnd(8)} ${said[0].padEnd(7)} `;
-    return (
-      head + wrap(showNodesIn(said[1], nodeNames) + late, width - head.length).join(`\n${' '.repeat(head.length)}`)
-    );
+    return head + wrap(said[1] + late, width - head.length).join(`\n${' '.repeat(head.length)}`);
   };
 }
 

@@ -1,11 +1,9 @@
 import type { DurationRange } from '../../../core/units.js';
 import type { EffectiveConfig, FaultStage, RunPhase } from '../../../history/events.js';
-import type { NodeNames } from '../../../core/node-names.js';
 
 /** Expectations before a run begins, for comparison in the live view. */
 export interface LivePlan {
   scenario: string;
-  nodeNames?: NodeNames;
   /** Expected duration (ms) of each phase, and its source: "as last time", "as the scenario says". */
   expected: { readonly [phase in RunPhase]?: { readonly ms: number; readonly why: string } };
   /** Predicted write outage after a fault on the leader, under the settings in force; null if no rule predicts one. */

@@ -6,14 +6,12 @@ import type { LiveSuite } from './plan.js';
 import { OUTAGE_MS } from './reduce.js';
 import type { LiveFault, LiveNode, LiveState } from './state.js';
 import { describeStep } from '../../../history/step-stage.js';
-import { showNodesInData } from '../../../core/node-names.js';
 
 /**
  * Renders the view for `width` columns: position in the suite, phase, faults, outage, a line per node, throughput,
  * latest messages.
  */
-export function renderLive(recorded: LiveState, width: number, color: boolean): string {
-  const state = showNodesInData(recorded, recorded.plan.nodeNames, (key) => key === 'plan' || key === 'config');
+export function renderLive(state: LiveState, width: number, color: boolean): string {
   const c = colorsFor(color);
   const name = Math.max(4, ...state.nodes.map((node) => node.name.length));
   const lines = [

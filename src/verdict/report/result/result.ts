@@ -4,7 +4,6 @@ import { isAboutApplication, omitNotes } from '../application.js';
 import type { Block, Measurement, Row } from '../document/model.js';
 import { joinGroups, toLines, type Screen } from '../document/terminal.js';
 import { isFoundBug, omitUnproven, VERDICT_LABELS } from '../format.js';
-import { describeNodeNames, renameNodes } from '../node-names.js';
 import { painter } from '../terminal/checks.js';
 import { colorsFor, oneLine, wrap } from '../terminal/text.js';
 import { listCauseRows, listDoubtRows, listFixes, listLogRows } from './causes.js';
@@ -12,7 +11,7 @@ import type { ResultContext } from './context.js';
 import { listDataRows, nameTestLoad } from './data-rows.js';
 import { announceQuestions, listNextSteps, listQuestionRows } from './fixes.js';
 import { hasOnlyCause, writeHeadline } from '../../explain/heading/heading.js';
-import { command, copyable, inReport, label, linkManual, onScreen } from './lines.js';
+import { command, copyable, label, linkManual, onScreen } from './lines.js';
 import { compareVerdicts, listMeasurements, listProven } from './measurements.js';
 import { drawRemarks, listRemarks } from './remarks.js';
 import { listSiteRows } from './site-rows.js';
@@ -28,8 +27,7 @@ export interface DrawnResult {
 
 /** `isMeasured`: the run got far enough for its figures to mean something. */
 export function drawResult(judged: RunResult, context: ResultContext, isMeasured = !hasOnlyCause(judged)): DrawnResult {
-  const named = renameNodes(judged);
-  const relevant = isAboutApplication(named) ? omitNotes(named) : named;
+  const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
   const result = isMeasured ? relevant : omitUnproven(relevant);
   const { questions = [] } = result;
   const fixes = listAllFixes(result);
@@ -53,7 +51,6 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
     ],
     ['Inspect', onScreen(suggestInspection(result, context))],
     ...drawRemarks(remarks, context),
-    ['Nodes', inReport(describeNodeNames(result))],
     ['Report', report !== undefined && copyable(report)],
   ];
   const shown = measurements
@@ -61,7 +58,7 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
     .map((row) => (result.data?.background ? nameTestLoad(row) : row));
   const all = [...shown, ...(isMeasured ? [...listSiteRows(result), ...listDataRows(result)] : [])];
   return {
-    headline: writeHeadline(named, isMeasured).text,
+    headline: writeHeadline(judged, isMeasured).text,
     measurements: all.toSorted(compareVerdicts),
     rows,
   };

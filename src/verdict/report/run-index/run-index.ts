@@ -3,7 +3,6 @@ import type { RunResult } from '../../explain/run-result.js';
 import { listSeries, type FoundCampaign, type Series } from '../trend/series.js';
 import type { Verdict } from '../../checks/result.js';
 import { foldVerdicts, WORST_FIRST } from '../../checks/fold.js';
-import { renameNodes } from '../node-names.js';
 
 /** What a folder of runs contains. */
 export type Found = FoundRun | UnreadableRun | FoundCampaign;
@@ -127,7 +126,6 @@ function rowOf(run: FoundRun, earlier: FoundRun[]): Row {
   const isPlanted = tags.includes('planted');
   return {
     ...run,
-    result: renameNodes(run.result),
     earlier,
     isPlanted,
     isAsExpected: verdict === (isPlanted ? 'fail' : 'pass'),
