@@ -16,6 +16,9 @@ import { findTimerFix } from './timer-fix.js';
 /** The rules whose fixes come from an estimate. A measurement takes their place. */
 const RULES_OF_TIMERS = ['slow-failover', 'slow-crash-recovery'];
 
+/** Their fixes avoid the failover or the demotion altogether, so its timers say nothing about the limit. */
+const RULES_OF_NEEDLESS_OUTAGES = [LATE_RESTART, 'short-retry-timeout'];
+
 /** Gives the causes of a run the fixes that follow from its records. `failed` are the checks that were missed. */
 export function addFixes(causes: readonly Cause[], failed: readonly Check[], analysis: Analysis): Cause[] {
   const withTimers = addTimerFix(causes, failed, analysis);
@@ -29,8 +32,7 @@ function addTimerFix(causes: readonly Cause[], failed: readonly Check[], analysi
   const { writeOutage: limit, leader } = analysis.scenario.expect;
   // A leader that should have stayed is not helped by a quicker failover.
   if (!isUpperLimit(limit) || (leader === 'stays' && analysis.leadership.change)) return [...causes];
-  // A restart in time avoids the failover altogether.
-  if (causes.some(({ mistake }) => mistake?.rule === LATE_RESTART)) return [...causes];
+  if (causes.some(({ mistake }) => RULES_OF_NEEDLESS_OUTAGES.includes(mistake?.rule ?? ''))) return [...causes];
   const missed = failed
     .map((check) => ({ check, outages: listOutages(check, analysis).filter((one) => findWorstMs(one) > limit.value) }))
     .filter(({ outages }) => outages.length > 0);

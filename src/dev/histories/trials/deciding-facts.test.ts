@@ -89,3 +89,9 @@ it('has seen that demotion in a run without a limit, unless the leader stayed up
   const calm = replay('trials/dcs-stall-demotes', { userOptions: undefined }, withoutDemotion).result;
   expect(calm.notTested?.map((one) => one.at)).toContainEqual(at);
 });
+
+it('shows the fix that avoids such a demotion, and does not advise a longer RTO', () => {
+  const { result, text } = replay('trials/dcs-stall-until-heal');
+  expect(result.causes?.flatMap(({ fixes = [] }) => fixes.flatMap(({ rtoMs }) => rtoMs ?? []))).toEqual([]);
+  expect(text).toContain('retry_timeout: 9');
+});
