@@ -6,10 +6,10 @@ import { resolveStack } from './resolve-stack.js';
 /** One name is the key of another node, so a second translation would show. */
 const nodeNames = { patroni1: 'patroni2', patroni2: 'PG-2.example', patroni3: 'db3' };
 
-async function resolve(written) {
+async function resolve(written: object) {
   const { topology, settings } = await resolveStack(await stackFrom({ nodeNames, ...written }, ''));
   const { services } = readCompose(topology.composeFile);
-  return { topology, settings, variablesOf: (key) => services[key].environment };
+  return { topology, settings, variablesOf: (key = '') => services[key]?.['environment'] as Record<string, string> };
 }
 
 it('gives Patroni and our HAProxy the name of each member', async () => {

@@ -147,7 +147,7 @@ it('a run of 8f677a18 keeps the figures of its outages', async () => {
 it("a run of 806aae7a keeps its pass, its worst case and the user's names of the nodes", async () => {
   const { before, now } = await judgeAgain('806aae7a', 'limits');
   expect(now).toMatchObject({
-    leader: { before: expect.stringMatching(/^db\d$/) },
+    leader: { before: expect.stringMatching(/^db\d$/) as string },
     logFiles: { db1: 'logs/patroni1.log' },
     outages: before.outages,
   });
