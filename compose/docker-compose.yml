@@ -7,7 +7,7 @@ name: patroni-chaos
 x-etcd: &etcd
   image: patroni-chaos/etcd:${PATRONI_CHAOS_TAG:-local}
   build: &build
-    context: .
+    context: images
     target: etcd
     args:
       SUITE: ${PATRONI_CHAOS_SUITE:-trixie}
@@ -137,7 +137,7 @@ services:
     volumes: ['patroni3:/var/lib/postgresql']
 
   haproxy:
-    extends: { file: haproxy-service.yml, service: haproxy }
+    extends: { file: topologies/haproxy-service.yml, service: haproxy }
     hostname: haproxy
     ports:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_RW:-5000}:5000'

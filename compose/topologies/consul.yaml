@@ -1,9 +1,9 @@
 # The roles of this topology: facts that the harness needs and cannot read from the compose file.
 name: consul
 title: 3 × Consul, 3 × Patroni/PostgreSQL, 1 × HAProxy
-composeFile: ../consul/docker-compose.yml
+composeFile: consul/docker-compose.yml
 # Added to composeFile if the setting dataDisk is not empty.
-dataDiskFile: ../data-disk.yml
+dataDiskFile: data-disk.yml
 
 # Every port: the port in the container, and the variable with the published port.
 services:

@@ -3,7 +3,7 @@ name: haproxy
 title: 3 × etcd, 3 × Patroni/PostgreSQL, 1 × HAProxy
 composeFile: ../docker-compose.yml
 # Added to composeFile if the setting dataDisk is not empty.
-dataDiskFile: ../data-disk.yml
+dataDiskFile: data-disk.yml
 # Has the routes that this topology lacks. A scenario that names one of them runs there.
 withRoutes: routes
 

@@ -1,7 +1,7 @@
 # The default cluster, and a PostgreSQL that subscribes to its tables.
 name: logical
 title: 3 × etcd, 3 × Patroni/PostgreSQL, 1 × HAProxy, a logical subscriber
-composeFile: ../logical/docker-compose.yml
+composeFile: logical/docker-compose.yml
 
 # Every port: the port in the container, and the variable with the published port.
 services:

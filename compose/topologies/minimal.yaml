@@ -1,7 +1,7 @@
 # The smallest cluster that fails over. Clients have the list of both PostgreSQL nodes.
 name: minimal
 title: 1 × etcd, 2 × Patroni/PostgreSQL, no proxy
-composeFile: ../minimal/docker-compose.yml
+composeFile: minimal/docker-compose.yml
 
 # Every port: the port in the container, and the variable with the published port.
 services:

@@ -1,7 +1,7 @@
 # Two proxies with an address that moves, before two nodes with PgBouncer.
 name: reference
 title: 3 × etcd, 2 × Patroni/PostgreSQL with PgBouncer, 2 × HAProxy with keepalived
-composeFile: ../reference/docker-compose.yml
+composeFile: reference/docker-compose.yml
 
 # Every port: the port in the container, and the variable with the published port.
 services:

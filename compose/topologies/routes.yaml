@@ -1,7 +1,7 @@
 # The default's cluster, with all ways of clients to the leader side by side: each sees the same failover.
 name: routes
 title: 3 × etcd, 3 × Patroni/PostgreSQL, all routes side by side
-composeFile: ../routes/docker-compose.yml
+composeFile: routes/docker-compose.yml
 
 # Every port: the port in the container, and the variable with the published port.
 services:

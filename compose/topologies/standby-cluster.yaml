@@ -3,7 +3,7 @@
 name: standby-cluster
 title: 2 sites of 1 × etcd and 2 × Patroni/PostgreSQL, 1 × HAProxy
 composeFile: ../docker-compose.yml
-dataDiskFile: ../data-disk.yml
+dataDiskFile: data-disk.yml
 
 services:
   - name: etcd1

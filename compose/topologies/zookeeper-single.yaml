@@ -1,7 +1,7 @@
 # Any restart of the only ZooKeeper is a loss of the DCS.
 name: zookeeper-single
 title: 1 × ZooKeeper, 2 × Patroni/PostgreSQL, 1 × HAProxy on port 5432
-composeFile: ../zookeeper-single/docker-compose.yml
+composeFile: zookeeper-single/docker-compose.yml
 
 # Every port: the port in the container, and the variable with the published port.
 services:

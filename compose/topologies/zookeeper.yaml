@@ -1,7 +1,7 @@
 # The roles of this topology: facts that the harness needs and cannot read from the compose file.
 name: zookeeper
 title: 3 × ZooKeeper, 2 × Patroni/PostgreSQL, 1 × HAProxy on port 5432
-composeFile: ../zookeeper/docker-compose.yml
+composeFile: zookeeper/docker-compose.yml
 
 # Every port: the port in the container, and the variable with the published port.
 services:

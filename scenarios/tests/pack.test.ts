@@ -34,7 +34,7 @@ describe('npm pack', () => {
       'src/verdict/README.md',
       '.github/SECURITY.md',
       'compose/docker-compose.yml',
-      'compose/Dockerfile',
+      'compose/images/Dockerfile',
       'scenarios/schema.json',
       'scenarios/leader/leader-kill.yaml',
       'scenarios/planted/async-loss.yaml',

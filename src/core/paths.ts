@@ -60,9 +60,14 @@ export function scenariosDirectory(): string {
   return join(packageRoot(), 'scenarios');
 }
 
-/** The folder of the stacks: compose files, topologies, profiles. */
+/** The folder of the stacks: images, topologies, profiles, labs and examples. */
 export function composeDirectory(): string {
   return join(packageRoot(), 'compose');
+}
+
+/** The build context of the stacks' images: the Dockerfile, and a folder for each program. */
+export function imagesDirectory(): string {
+  return join(composeDirectory(), 'images');
 }
 
 /**

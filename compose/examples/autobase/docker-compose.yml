@@ -2,7 +2,7 @@
 # Clients know the HAProxy of each host, port 5000.
 x-host: &host
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
   command: sh /host/start
   volumes: ['./host:/host:ro,z']
 

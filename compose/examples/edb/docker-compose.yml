@@ -2,7 +2,7 @@
 # whose superuser is enterprisedb, a REST API with TLS, and HAProxy.
 x-etcd: &etcd
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
   environment: &etcd-environment
     ETCD_DATA_DIR: /tmp/etcd
     ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
@@ -12,7 +12,7 @@ x-etcd: &etcd
   command: etcd
 x-member: &member
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
   user: postgres
   command: sh /etc/patroni/start
   volumes: ['./patroni:/etc/patroni:ro,z']
@@ -46,7 +46,7 @@ services:
 
   pghaproxy:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-    build: { context: ../.., target: all-in-one }
+    build: { context: ../../images, target: all-in-one }
     command: haproxy -W -db -f /etc/haproxy/haproxy.cfg
     volumes: ['./haproxy.cfg:/etc/haproxy/haproxy.cfg:ro,z']
     ports: ['127.0.0.1:5000:5000', '127.0.0.1:5001:5001']

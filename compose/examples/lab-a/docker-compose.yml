@@ -1,7 +1,7 @@
 # One etcd, two members, no proxy. Clients have the list of both.
 x-member: &member
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
   user: postgres
   command: patroni /etc/patroni.yml
   depends_on: [etcd]
@@ -11,7 +11,7 @@ x-member: &member
 services:
   etcd:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-    build: { context: ../.., target: all-in-one }
+    build: { context: ../../images, target: all-in-one }
     command: >-
       etcd --name etcd --data-dir /tmp/etcd
       --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd:2379

@@ -1,7 +1,7 @@
 # Three etcd, two members with PgBouncer beside them, and two HAProxy hosts with keepalived.
 x-image: &image
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
 
 x-etcd: &etcd
   <<: *image

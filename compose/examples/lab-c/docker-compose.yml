@@ -1,7 +1,7 @@
 # One ZooKeeper, two members, and HAProxy with a single port, the one that PostgreSQL usually has.
 x-member: &member
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
   user: postgres
   command: patroni /patroni.yml
   volumes: ['./patroni.yml:/patroni.yml:ro,z']
@@ -10,7 +10,7 @@ x-member: &member
 services:
   zoo:
     image: patroni-chaos/zookeeper:${PATRONI_CHAOS_TAG:-local}
-    build: { context: ../.., target: zookeeper }
+    build: { context: ../../images, target: zookeeper }
     hostname: zoo1
     environment:
       CHAOS_ZOOKEEPER_SERVERS: zoo1
@@ -28,7 +28,7 @@ services:
       PATRONI_POSTGRESQL_CONNECT_ADDRESS: postgres2:5432
   haproxy:
     image: patroni-chaos/haproxy:${PATRONI_CHAOS_TAG:-local}
-    build: { context: ../.., target: haproxy }
+    build: { context: ../../images, target: haproxy }
     command: haproxy -f /usr/local/etc/haproxy/haproxy.cfg
     volumes: ['./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro,z']
     ports: ['127.0.0.1:5432:5432', '127.0.0.1:7000:7000']

@@ -2,7 +2,7 @@
 # frontends and backends, and a client. No port of the members is published.
 x-member: &member
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
   user: postgres
   command: patroni /etc/patroni/patroni.yml
   depends_on: [consul-server]
@@ -11,7 +11,7 @@ x-member: &member
 services:
   consul-server:
     image: patroni-chaos/consul:${PATRONI_CHAOS_TAG:-local}
-    build: { context: ../.., target: consul }
+    build: { context: ../../images, target: consul }
     container_name: prb-06-consul
     command: consul agent -server -config-file=/consul.json -bind='{{ GetInterfaceIP "eth0" }}' -data-dir=/tmp/consul
     volumes: ['./config/consul.json:/consul.json:ro,z']
@@ -48,7 +48,7 @@ services:
 
   haproxy:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-    build: { context: ../.., target: all-in-one }
+    build: { context: ../../images, target: all-in-one }
     container_name: prb-06-haproxy
     command: haproxy -W -db -f /usr/local/etc/haproxy/haproxy.cfg
     volumes: ['./config/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro,z']
@@ -58,7 +58,7 @@ services:
 
   client:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-    build: { context: ../.., target: all-in-one }
+    build: { context: ../../images, target: all-in-one }
     container_name: prb-06-client
     command: sleep infinity
     networks: [bench]

@@ -7,7 +7,7 @@ networks:
 
 x-image: &image
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
   user: postgres
   working_dir: /var/lib/postgresql
   entrypoint: [sh, /docker/entrypoint.sh]

@@ -1,7 +1,7 @@
 # Percona's guide: three hosts with etcd and Patroni side by side, and a fourth one with HAProxy.
 x-host: &host
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
   command: sh /host/start
   volumes: ['./host:/host:ro,z']
 
@@ -17,7 +17,7 @@ services:
     hostname: node3
   haproxy-demo:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-    build: { context: ../.., target: all-in-one }
+    build: { context: ../../images, target: all-in-one }
     command: haproxy -W -db -f /etc/haproxy/haproxy.cfg
     volumes: ['./haproxy.cfg:/etc/haproxy/haproxy.cfg:ro,z']
     ports: ['127.0.0.1:5000:5000', '127.0.0.1:7000:7000']

@@ -2,7 +2,7 @@
 # and an etcd that only lets in who has a certificate of the project's own authority.
 x-host: &host
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
 
 x-node: &node
   <<: *host

@@ -2,7 +2,7 @@
 # starts, a supervisor runs Patroni, and PostgreSQL refuses sessions without TLS.
 x-spilo: &spilo
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-  build: { context: ../.., target: all-in-one }
+  build: { context: ../../images, target: all-in-one }
   entrypoint: /launch.sh
   volumes: ['./launch.sh:/launch.sh:ro,z']
   environment: &environment
@@ -16,7 +16,7 @@ x-spilo: &spilo
 services:
   etcd:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-    build: { context: ../.., target: all-in-one }
+    build: { context: ../../images, target: all-in-one }
     command: >-
       etcd --data-dir /tmp/etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd:2379
   spilo-0:
@@ -27,7 +27,7 @@ services:
     hostname: spilo-1
   haproxy:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
-    build: { context: ../.., target: all-in-one }
+    build: { context: ../../images, target: all-in-one }
     command: haproxy -W -db -f /haproxy.cfg
     volumes: ['./haproxy.cfg:/haproxy.cfg:ro,z']
     ports: ['127.0.0.1:5000:5000', '127.0.0.1:5001:5001']

@@ -84,7 +84,7 @@ export const GROUPS: Readonly<Record<string, Group>> = {
       'src/scenario/clients/',
       'src/run/clients/',
       'src/commands/library/',
-      'compose/clients/',
+      'compose/images/clients/',
       'compose/examples/',
     ],
     files: ['clients', 'driver-recipes', 'sample-project'],

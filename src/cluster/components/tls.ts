@@ -7,7 +7,7 @@ import { clientTlsOf, isChecked, type TlsNeed } from '../../core/libpq/tls-need.
 export const TLS_PARTS = ['postgresql', 'rest', 'etcd'] as const;
 export type TlsPart = (typeof TLS_PARTS)[number];
 
-/** Where a node has its certificates (compose/tls/issue). Every user of every image can make this folder. */
+/** Where a node has its certificates (compose/images/tls/issue). Every user of every image can make this folder. */
 export const TLS_DIRECTORY = '/var/tmp/tls';
 export const AUTHORITY_FILE = `${TLS_DIRECTORY}/ca.crt`;
 

@@ -8,7 +8,7 @@ import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from './labels.js';
 
 /**
  * The keeper is the container that makes and holds the loop devices of a stack, and applies faults to them
- * (compose/tools/disk). The engine mounts them as volumes, so the nodes need no privilege.
+ * (compose/images/tools/disk). The engine mounts them as volumes, so the nodes need no privilege.
  */
 
 export const KEEPER_TARGET = 'tools.e2fsprogs';

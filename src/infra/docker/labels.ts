@@ -13,7 +13,7 @@ export const RUN_LABEL = 'patroni-chaos.run';
 export const ROLE_LABEL = 'patroni-chaos.role';
 /** The role of a container with a real driver (clients/container.ts). */
 export const CLIENT_ROLE = 'client';
-/** On an image, and so on its containers: the name of a newer one that can replace it (compose/upgrade). */
+/** On an image, and so on its containers: the name of a newer one that can replace it (compose/images/upgrade). */
 export const NEWER_LABEL = 'patroni-chaos.newer';
 /** Compose's own label, with the name of the project. */
 export const COMPOSE_PROJECT = 'com.docker.compose.project';

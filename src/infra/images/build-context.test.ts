@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { composeDirectory } from '../../core/paths.js';
+import { imagesDirectory } from '../../core/paths.js';
 import { contentHash, contextFiles, copiedPaths, imageNames, tagOf, USUAL_TARGETS } from './build-context.js';
 import { sliceForTarget } from './stages.js';
 
@@ -41,10 +41,10 @@ describe('the build context', () => {
   });
 });
 
-describe('compose/.dockerignore', () => {
+describe('compose/images/.dockerignore', () => {
   it('lets everything through that the Dockerfile copies: BuildKit obeys it', () => {
-    const lines = readFileSync(join(composeDirectory(), '.dockerignore'), 'utf8').split('\n').filter(Boolean);
-    const dockerfile = readFileSync(join(composeDirectory(), 'Dockerfile'), 'utf8');
+    const lines = readFileSync(join(imagesDirectory(), '.dockerignore'), 'utf8').split('\n').filter(Boolean);
+    const dockerfile = readFileSync(join(imagesDirectory(), 'Dockerfile'), 'utf8');
     const copied = new Set(copiedPaths(dockerfile).map((path) => path.split('/')[0] ?? ''));
     expect(lines[0]).toBe('*');
     expect(lines.slice(1).sort()).toEqual([...copied].map((folder) => `!${folder}`).sort());
@@ -93,7 +93,7 @@ describe('sliceForTarget', () => {
   });
 
   it('finds the images of set-up in the Dockerfile of this package', () => {
-    const dockerfile = readFileSync(join(composeDirectory(), 'Dockerfile'), 'utf8');
+    const dockerfile = readFileSync(join(imagesDirectory(), 'Dockerfile'), 'utf8');
     for (const target of USUAL_TARGETS) expect(sliceForTarget(dockerfile, target)).toContain(`AS ${target}`);
   });
 });

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { composeDirectory } from '../../core/paths.js';
+import { imagesDirectory } from '../../core/paths.js';
 import {
   DEFAULT_SUITE,
   expectOrigin,
@@ -13,7 +13,7 @@ import {
 } from '../../core/packages.js';
 import { stageOf } from './extra-packages.js';
 
-/** An image of a stack: the name of its stage in compose/Dockerfile. */
+/** An image of a stack: the name of its stage in compose/images/Dockerfile. */
 export type ImageTarget = string;
 /** The images that set-up provides. Others are built when a topology needs them for the first time. */
 export const USUAL_TARGETS = ['etcd', 'haproxy', 'tools', 'patroni'] as const;
@@ -68,7 +68,7 @@ export function contextMode(mode: number): number {
 export const IMAGE_LABEL = 'patroni-chaos.image';
 
 /** SHA-256, in hex, of everything that determines the images: the build context and the Debian suite. */
-export function contentHash(composeDir: string = composeDirectory(), suite: string = DEFAULT_SUITE): string {
+export function contentHash(composeDir: string = imagesDirectory(), suite: string = DEFAULT_SUITE): string {
   const hash = createHash('sha256').update(`${IMAGE_LABEL} suite ${suite}\n`);
   for (const file of contextFiles(composeDir)) {
     const path = join(composeDir, file);

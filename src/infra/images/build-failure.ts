@@ -40,7 +40,7 @@ export function buildFailure(
   return new EnvironmentError(`building ${what} failed: ${why} (${log})`, { code, hint, cause });
 }
 
-/** The error of a build in which a script of compose/versions has refused the user's choice; otherwise null. */
+/** The error of a build in which a script of compose/images/versions has refused the user's choice; otherwise null. */
 export function findRefusal(output: readonly string[], cause: unknown): UsageError | null {
   if (EXIT_CODE.exec(describeError(cause))?.[1] !== '64') return null;
   return new UsageError(listLastStep(output).at(-1) ?? describeError(cause), { code: 'VERSION_REFUSED', cause });

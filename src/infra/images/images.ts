@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { composeDirectory } from '../../core/paths.js';
+import { imagesDirectory } from '../../core/paths.js';
 import { buildImage } from './build.js';
 import {
   contentHash,
@@ -20,7 +20,7 @@ import type { Engine } from '../docker/engine.js';
 import { found } from '../docker/engine-errors.js';
 
 export interface ImageOptions {
-  /** The folder with the Dockerfile. Default: compose/ of this package. */
+  /** The folder with the Dockerfile. Default: compose/images/ of this package. */
   composeDir?: string;
   /** Debian suite of the images. */
   suite?: Suite;
@@ -52,7 +52,7 @@ export interface StackImages {
  * @throws EnvironmentError `IMAGE_BUILD_FAILED` or `DISK_FULL`.
  */
 export async function ensureImages(engine: Engine, options: ImageOptions = {}): Promise<StackImages> {
-  const { composeDir = composeDirectory(), suite = DEFAULT_SUITE, log, debug } = options;
+  const { composeDir = imagesDirectory(), suite = DEFAULT_SUITE, log, debug } = options;
   const { names, tag, targets, missing } = await findImages(engine, { ...options, composeDir, suite });
   const startedAt = performance.now();
   const stop = new AbortController();
@@ -102,7 +102,7 @@ export async function hasImage(engine: Engine, name: string): Promise<boolean> {
 }
 
 /** The images of ours that compose files name, in the order of their stages. */
-export function targetsIn(composeFiles: readonly string[], composeDir: string = composeDirectory()): ImageTarget[] {
+export function targetsIn(composeFiles: readonly string[], composeDir: string = imagesDirectory()): ImageTarget[] {
   const text = composeFiles.map((file) => readFileSync(file, 'utf8')).join('\n');
   const stages = stageNames(readFileSync(join(composeDir, 'Dockerfile'), 'utf8'));
   const named = [...new Set(text.match(/(?<=image: patroni-chaos\/)[a-z0-9.-]+(?=:)/g))];

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { composeDirectory } from '../../core/paths.js';
+import { imagesDirectory } from '../../core/paths.js';
 import { archiveOf } from './archive.js';
 import { contextOnDebian, MIRROR_VARIABLE, namedMirror } from './mirror.js';
 
-const FILES = { folder: composeDirectory(), paths: ['Dockerfile'] };
+const FILES = { folder: imagesDirectory(), paths: ['Dockerfile'] };
 
 it.each(['mirror/debian', 'ftp://mirror/debian', 'http://me:secret@mirror/debian', 'http://a b', 'http://a:b/'])(
   'refuses the mirror %s without printing it',

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { UsageError } from '../../core/errors.js';
-import { composeDirectory } from '../../core/paths.js';
+import { imagesDirectory } from '../../core/paths.js';
 import { archiveOf, type Archived } from './archive.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -42,7 +42,7 @@ export function contextOnDebian(
   const dockerfile = String(made['Dockerfile'] ?? readFileSync(join(folder, 'Dockerfile')));
   const files = {
     Dockerfile: dockerfile.replace(/^FROM debian:.*\n/gm, '$&COPY mirror/ /opt/mirror/\nRUN sh /opt/mirror/use\n'),
-    'mirror/use': readFileSync(join(composeDirectory(), 'debian', 'use-mirror')),
+    'mirror/use': readFileSync(join(imagesDirectory(), 'debian', 'use-mirror')),
     'mirror/url': mirror,
     'mirror/authorities.pem': mirror.startsWith('https:') ? trustedAuthorities(env) : '',
   };

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { composeDirectory } from '../../core/paths.js';
+import { imagesDirectory } from '../../core/paths.js';
 import { NEWER_LABEL } from '../docker/labels.js';
 import { archiveOf } from './archive.js';
 
@@ -119,14 +119,14 @@ export function securityUpdates(): ImagePart {
 
 /** The scripts of upgrades. They are not among the files that the Dockerfile copies. */
 export function upgradeScript(name: 'patroni' | 'postgresql' | 'new-cluster' | 'security-updates'): string {
-  return readFileSync(join(composeDirectory(), 'upgrade', name), 'utf8');
+  return readFileSync(join(imagesDirectory(), 'upgrade', name), 'utf8');
 }
 
 /** The scripts that fetch and install what Debian does not have. */
 export const VERSION_SCRIPTS = ['fetch', 'install-binary'] as const;
 
 export function readVersionScript(name: (typeof VERSION_SCRIPTS)[number]): string {
-  return readFileSync(join(composeDirectory(), 'versions', name), 'utf8');
+  return readFileSync(join(imagesDirectory(), 'versions', name), 'utf8');
 }
 
 /** The build context of an image with these parts added to it. */

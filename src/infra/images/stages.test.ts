@@ -35,7 +35,7 @@ it('builds a single image in one go', async () => {
 });
 
 it('needs Debian 11 only for its own suite and for Consul, whose stages come last', () => {
-  const dockerfile = readFileSync(new URL('../../../compose/Dockerfile', import.meta.url), 'utf8');
+  const dockerfile = readFileSync(new URL('../../../compose/images/Dockerfile', import.meta.url), 'utf8');
   const stages = stageNames(dockerfile);
   const needing = (suite: string) =>
     stages.filter((stage) => sliceForTarget(forSuite(dockerfile, suite), stage).includes('RUN /opt/use-bullseye'));

@@ -91,7 +91,7 @@ function argumentsFor(suite: Suite, archive: string, mirror: string | undefined)
     '--variant=minbase',
     // These packages need no /dev, /proc or /sys. So an interrupted run cannot leave them mounted.
     '--skip=chroot/mount',
-    // As compose/debian/apt.conf: the lists of a testing release expire, also on a mirror that is a snapshot.
+    // As compose/images/debian/apt.conf: the lists of a testing release expire, also on a mirror that is a snapshot.
     '--aptopt=Acquire::Check-Valid-Until "false"',
     // With an https mirror, apt in the image needs the CA certificates.
     ...(mirror?.startsWith('https:') ? ['--include=ca-certificates'] : []),

@@ -15,7 +15,7 @@ import { lastOutputLines } from '../../core/programs.js';
 /** A pull that produces no output for this long is given up. */
 const PULL_SILENCE_MS = 30_000;
 
-/** The image that compose/Dockerfile builds on. */
+/** The image that compose/images/Dockerfile builds on. */
 export function baseImageName(suite: Suite = DEFAULT_SUITE): string {
   return `debian:${suite}-slim`;
 }

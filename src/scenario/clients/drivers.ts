@@ -14,7 +14,7 @@ interface Driver {
 export const DRIVER_NAMES = ['node-postgres', 'psycopg', 'pgjdbc', 'libpq'] as const;
 export type DriverName = (typeof DRIVER_NAMES)[number];
 
-/** Each has a program in compose/clients/<name>/ and the stage client-<name> in compose/Dockerfile. */
+/** Each has a program in compose/images/clients/<name>/ and the stage client-<name> in compose/images/Dockerfile. */
 export const DRIVERS: Readonly<Record<DriverName, Driver>> = {
   'node-postgres': {
     npmPackage: 'pg',

@@ -16,7 +16,7 @@ interface LibpqLoad {
   sql: string | undefined;
 }
 
-/** CHAOS_LOAD for compose/clients/libpq. */
+/** CHAOS_LOAD for compose/images/clients/libpq. */
 export function libpqLoadOf({ route, writer, origin, limits, sql }: LibpqLoad): string {
   const { connectTimeout, statementTimeout, backoff } = limits;
   const { writesPerSecond, sessions, readsPerSecond, readers, outageIntervalMs, rotateEveryMs } = ROUTE_LOAD;

@@ -6,7 +6,7 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import { containerOf } from '../../infra/remote/docker.js';
 import type { FaultContext, Injection } from './fault.js';
 
-/** One step of an upgrade script (compose/upgrade) in a node. Returns its output. */
+/** One step of an upgrade script (compose/images/upgrade) in a node. Returns its output. */
 export async function upgradeStep(
   context: Pick<FaultContext, 'docker'>,
   node: StackNode,

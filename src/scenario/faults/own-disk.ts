@@ -21,7 +21,7 @@ export function placeOf(node: StackNode, context: FaultContext): [Docker, DiskPl
 }
 
 /**
- * Runs a command of compose/tools/disk on the disk of a node; returns its output.
+ * Runs a command of compose/images/tools/disk on the disk of a node; returns its output.
  * @throws EnvironmentError `HELPER_FAILED` with its message.
  */
 export async function onDisk(

@@ -16,7 +16,7 @@ export interface LabProgress {
 
 /** The folder with the Dockerfile and the compose file of a shape. */
 export function labSource(shape: string): string {
-  return join(composeDirectory(), 'lab', shape);
+  return join(composeDirectory(), 'labs', shape);
 }
 
 /**

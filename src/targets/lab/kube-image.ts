@@ -19,7 +19,7 @@ const PROGRAMS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler',
 
 /** The folder with the Dockerfile, the compose file and the manifests of the lab. */
 export function kubeLabSource(): string {
-  return join(composeDirectory(), 'kube-lab');
+  return join(composeDirectory(), 'labs', 'kubernetes');
 }
 
 /**

@@ -1,4 +1,4 @@
-/** A way to build a cluster on hosts. Its Dockerfile and compose file are in the folder of its name in compose/lab/. */
+/** A way to build a cluster on hosts. Its Dockerfile and compose file are in its folder in compose/labs/. */
 export interface Shape {
   /** What runs Patroni there; it completes "run by". */
   runBy: (unit: string) => string;

@@ -1,7 +1,7 @@
 import type { ProxyServer } from '../../../history/events.js';
 import { portOf, type StackNode } from '../cluster.js';
 
-/** HAProxy's backends, and the name of the port of each in a topology (compose/haproxy/haproxy.cfg). */
+/** HAProxy's backends, and the name of the port of each in a topology (compose/images/haproxy/haproxy.cfg). */
 const PORTS: Readonly<Record<ProxyServer['backend'], string>> = { postgres_rw: 'readWrite', postgres_ro: 'readOnly' };
 
 export const BACKENDS = Object.keys(PORTS) as ProxyServer['backend'][];

@@ -32,7 +32,7 @@ export interface AllListeners extends WriteAndReadListeners {
   others: Listener[];
 }
 
-/** The names under which a run finds the backends (compose/haproxy/haproxy.cfg). */
+/** The names under which a run finds the backends (compose/images/haproxy/haproxy.cfg). */
 export const STACK_NAMES = { write: 'postgres_rw', read: 'postgres_ro' } as const;
 /** The name of a section in a stack, where it is neither of those two. */
 export function otherName(name: string): string {

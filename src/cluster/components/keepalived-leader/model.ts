@@ -4,7 +4,7 @@ import type { Bound } from '../bound.js';
 import { predictMasterDownMs } from '../keepalived/master-down.js';
 import { leaderModel, vipMs } from '../vip/leader-model.js';
 
-/** Of all nodes (compose/routes/docker-compose.yml): the check decides which of them takes part at all. */
+/** Of all nodes (compose/topologies/routes/docker-compose.yml): the check decides which of them takes part at all. */
 const PRIORITY = 100;
 /** How long the check waits for an answer of Patroni. */
 const CHECK_ANSWERS_MS = 1000;

@@ -23,7 +23,7 @@ export function patchConfig(members: readonly HttpEndpoint[], patch: ConfigPatch
   return untilAccepted('a member that takes the configuration', ask, deadline);
 }
 
-/** tags.json is for compose/patroni/configure, which writes patroni.yml anew at each start of the container. */
+/** tags.json is for compose/images/patroni/configure, which writes patroni.yml anew at each start of the container. */
 const PATCH_TAGS = `import json, pathlib, sys, yaml
 file = pathlib.Path('/etc/patroni/patroni.yml')
 config = yaml.safe_load(file.read_text())

@@ -5,7 +5,7 @@ import { GapKeeper, poll, type Observer } from '../observer.js';
 import { AdminConsole, PGBOUNCER_PORT, type AdminAccess, type ServerRow } from './admin.js';
 import { PGBOUNCER_PROCESS } from './model.js';
 
-/** The database for reads of compose/pgbouncer; any other is for writes. */
+/** The database for reads of compose/images/pgbouncer; any other is for writes. */
 const READ_DATABASE = 'app_read';
 
 const EVERY_MS = 500;

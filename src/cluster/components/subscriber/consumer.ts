@@ -83,7 +83,7 @@ async function has(node: StackNode, cluster: ConsumedCluster, wal: number): Prom
   return connected && at >= wal ? { done: true, value: saw } : { done: false, saw };
 }
 
-/** A PostgreSQL without Patroni that subscribes to the tables of the load (compose/subscriber). */
+/** A PostgreSQL without Patroni that subscribes to the tables of the load (compose/images/subscriber). */
 export const subscriber: Consumer = {
   model: subscriberModel,
   ready,

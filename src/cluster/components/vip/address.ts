@@ -6,7 +6,7 @@ import type { RoutedNodes } from '../router.js';
 import { requireBridgeAccess } from './bridge-access.js';
 
 /**
- * The moving address of a route: that of the stack's network which compose/vip/address finds in a container.
+ * The moving address of a route: that of the stack's network which compose/images/vip/address finds in a container.
  * @throws Error (a bug) for a route without one.
  */
 export function addressOf({ vip }: RoutedNodes['route'], { subnet }: StackNetwork): string {

@@ -10,7 +10,7 @@ import { VIP_MANAGER_MODEL } from '../vip-manager/model.js';
 import { readMove } from './log-lines.js';
 import { ownAddresses, requireBridgeAccess } from './bridge-access.js';
 
-describe('a line of compose/vip/watch', () => {
+describe('a line of compose/images/vip/watch', () => {
   it('tells where the address is', () => {
     const there = { kind: 'vip', node: 'haproxy1', address: '172.20.255.245', held: true };
     expect(readMove('haproxy1', 'vip: 172.20.255.245 is here')).toEqual(there);

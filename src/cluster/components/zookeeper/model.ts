@@ -2,7 +2,7 @@ import { formatBound } from '../../../core/units.js';
 import type { DcsModel } from '../dcs.js';
 import { isSince } from '../patroni/versions.js';
 
-/** tickTime in the zoo_sample.cfg that ZooKeeper ships, and in our stack (compose/zookeeper/image/start). */
+/** tickTime in the zoo_sample.cfg that ZooKeeper ships, and in our stack (compose/images/zookeeper/image/start). */
 const TICK_MS = 2000;
 /** ZooKeeper grants no session above 20 ticks, unless maxSessionTimeout is raised (ZooKeeperServer.java). */
 const LONGEST_SESSION_MS = 20 * TICK_MS;

@@ -29,7 +29,9 @@ export interface NodeChange {
   service?: ComposeService;
   /** Installed on top of the node's image, on first use. */
   packages?: readonly string[];
-  /** A folder of compose/patroni/add-ons/. The node sources its `start` as root, before patroni.yml is rendered. */
+  /**
+   * A folder of compose/images/patroni/add-ons/. The node sources its `start` as root, before patroni.yml is rendered.
+   */
   script?: string;
   /** Merged into the node's patroni.yml, before the scenario's own settings. Compose replaces `${VARIABLE}` in it. */
   patroni?: Record<string, unknown>;

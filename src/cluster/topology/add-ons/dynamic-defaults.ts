@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { changeNodes, defineAddOn } from './add-on.js';
 
-/** A node's own file wins over the dynamic configuration. compose/patroni/configure moves the settings. */
+/** A node's own file wins over the dynamic configuration. compose/images/patroni/configure moves the settings. */
 export const dynamicDefaults = defineAddOn({
   schema: z
     .boolean({ error: 'expected true or false' })

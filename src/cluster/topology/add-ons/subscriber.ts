@@ -16,7 +16,7 @@ export const subscriber = defineAddOn({
     hasSites(services) ? `expected a topology with one cluster for a subscriber, got ${name}` : null,
   apply: (plan) => {
     if (NAME in plan.compose) return plan;
-    const { services, volumes } = readCompose(join(composeDirectory(), 'logical', 'docker-compose.yml'));
+    const { services, volumes } = readCompose(join(composeDirectory(), 'topologies', 'logical', 'docker-compose.yml'));
     const { CHAOS_TOPOLOGY_CONFIG, CHAOS_SUBSCRIBER_SLOT } = sectionOf(services['patroni1']?.['environment']);
     const members = plan.topology.services.flatMap(({ name, role }) => (role === 'patroni' ? name : [])).join(',');
     const { compose } = changeNodes(plan, 'patroni', () => ({

@@ -55,7 +55,7 @@ function environmentOf({ compose }: StackPlan, node: string): Record<string, str
   return (compose[node]?.['environment'] ?? {}) as Record<string, string>;
 }
 
-/** What compose/tls/issue needs, and `more`. Clients reach a node under the name of a proxy too. */
+/** What compose/images/tls/issue needs, and `more`. Clients reach a node under the name of a proxy too. */
 function withCertificates(
   { topology: { services } }: StackPlan,
   more: Record<string, string>,

@@ -3,7 +3,7 @@ import { durationOr } from '../../../core/duration.js';
 import { changeNodes, defineAddOn } from './add-on.js';
 import { switchOr } from './switch-or.js';
 
-/** A link to a named pipe in the node's own container (compose/patroni/add-ons/watchdog). */
+/** A link to a named pipe in the node's own container (compose/images/patroni/add-ons/watchdog). */
 export const WATCHDOG_DEVICE = '/var/lib/watchdog/device';
 
 const MARGIN = { error: 'expected whole seconds, or -1 for half of ttl' };

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { composeDirectory } from '../../../core/paths.js';
+import { imagesDirectory } from '../../../core/paths.js';
 import {
   isParametersHeader,
   LOAD_DATABASES,
@@ -70,7 +70,7 @@ export const pgbouncerRunner: Runner = {
 };
 
 function scriptOf(name: string): string {
-  return escaped(readFileSync(join(composeDirectory(), 'pgbouncer', 'image', name), 'utf8'));
+  return escaped(readFileSync(join(imagesDirectory(), 'pgbouncer', 'image', name), 'utf8'));
 }
 
 /** Each line keeps its number, since PgBouncer's complaints name it. So the defaults join the line of each header. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { composeDirectory } from '../../../core/paths.js';
+import { imagesDirectory } from '../../../core/paths.js';
 import type { Topology } from '../../components/topology-schema.js';
 import type { ComposeService } from '../compose-services.js';
 import { escaped } from '../custom-haproxy.js';
@@ -42,7 +42,7 @@ export function supervised(
     [`${folder}/${name}/finish`, FINISH(name)],
   ]);
   if (movesAddress)
-    files.push([`${folder}/vip/run`, escaped(readFileSync(join(composeDirectory(), 'vip', 'watch'), 'utf8'))]);
+    files.push([`${folder}/vip/run`, escaped(readFileSync(join(imagesDirectory(), 'vip', 'watch'), 'utf8'))]);
   const writes = files.map(
     ([path, text], index) =>
       `printenv ${variable(index)} | install -D -m ${text.startsWith('#!') ? 755 : 644} /dev/stdin '${path}'`,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { composeDirectory } from '../../../core/paths.js';
+import { imagesDirectory } from '../../../core/paths.js';
 import { isolationCommand, NETWORK_CAPABILITIES, NO_FORWARDING } from '../../../infra/docker/isolation.js';
 import { withDebianPackages } from '../../../core/packages.js';
 import { sliceForTarget } from '../../../infra/images/stages.js';
@@ -13,7 +13,7 @@ import { NETWORK } from './variables.js';
  * every start, and ends if it cannot.
  */
 export function isolated(plan: StackPlan, natRules: (service: string) => string[] = () => []): StackPlan {
-  const dockerfile = readFileSync(join(composeDirectory(), 'Dockerfile'), 'utf8');
+  const dockerfile = readFileSync(join(imagesDirectory(), 'Dockerfile'), 'utf8');
   const services = plan.topology.services.map(({ name }): [string, ComposeService] => {
     const service = { ...plan.compose[name] };
     // Compose would build the stage without the package.

@@ -52,7 +52,7 @@ export function usesWatchdog({ mode, device }: NonNullable<NodeLayout['watchdog'
   return mode === 'required' || undefined;
 }
 
-/** A unit as compose/patroni/unit reads it. */
+/** A unit as compose/images/patroni/unit reads it. */
 export function supervisorSettings(unit: Unit): string {
   const seconds = downtimeMs(unit) / 1000;
   const restart = Number.isFinite(seconds) ? seconds : 'never';

@@ -3,7 +3,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-fs';
 import { UsageError } from '../../../core/errors.js';
-import { composeDirectory } from '../../../core/paths.js';
+import { imagesDirectory } from '../../../core/paths.js';
 import { headOf } from '../folder/walk.js';
 import { INVALID } from './rendering.js';
 
@@ -29,7 +29,7 @@ export function locateOriginal(copied: string, roots: readonly string[]): string
 
 /** Returns tar archives with the renderer and the text files at these paths. Links below them stay links. */
 export async function packCopy(roots: readonly string[]): Promise<Buffer[]> {
-  const renderer = join(composeDirectory(), 'ansible', 'renderer');
+  const renderer = join(imagesDirectory(), 'ansible', 'renderer');
   const folders = roots.filter((root) => existsSync(root)).map((root) => [realpathSync(root), locateInCopy(root)]);
   let bytes = 0;
   const list = (path: string): string[] => {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** What compose/ansible/renderer is asked, and what it answers. */
+/** What compose/images/ansible/renderer is asked, and what it answers. */
 
 export const INVALID = { code: 'IMPORT_ANSIBLE' };
 

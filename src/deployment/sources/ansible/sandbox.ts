@@ -19,7 +19,7 @@ import { parseAnswer } from '../../../core/json.js';
 import { compareVariants } from './variants.js';
 import { join } from 'node:path';
 import { withLock } from '../../../core/machine-lock.js';
-import { composeDirectory } from '../../../core/paths.js';
+import { imagesDirectory } from '../../../core/paths.js';
 import { contentHash, contextFiles, imageName, tagOf } from '../../../infra/images/build-context.js';
 import { buildImage } from '../../../infra/images/build.js';
 import { hasImage } from '../../../infra/images/images.js';
@@ -120,7 +120,7 @@ export async function render({ docker, id, roots }: Sandbox, request: RenderRequ
 
 /** Returns the name of the image with ansible-core, and builds it if it is missing. @throws as buildImage */
 async function ensureAnsibleImage(engine: Engine, log: (line: string) => void): Promise<string> {
-  const folder = join(composeDirectory(), 'ansible');
+  const folder = join(imagesDirectory(), 'ansible');
   const name = imageName('ansible', tagOf(contentHash(folder)));
   const build = async (): Promise<void> => {
     if (await hasImage(engine, name)) return;

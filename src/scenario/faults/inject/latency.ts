@@ -37,7 +37,7 @@ export const prepareLatency: Prepare<'latency'> = (nodes, step, context) =>
 
 /**
  * Delays TCP between a node and the other members. Packet filter rules in the node's network namespace redirect
- * connections to a userspace proxy (compose/tools/delay).
+ * connections to a userspace proxy (compose/images/tools/delay).
  * netem is not used: many kernels lack it. On the only interface of a container it would delay the observer too, and
  * the filter to avoid that needs even rarer modules. The cost: existing connections are reset once, and PostgreSQL sees
  * its own address as that of its clients.

@@ -12,7 +12,7 @@ export const prepareWipe: Prepare<'wipe'> = (nodes, { token }, context) => {
 
 /**
  * The death of the host and deletion of its volumes' contents: a replaced host. The heal starts it.
- * `token`: suffix of the new cluster's token; null keeps the old token. compose/etcd/start reads
+ * `token`: suffix of the new cluster's token; null keeps the old token. compose/images/etcd/start reads
  * it from the volume, since the environment of a container cannot be changed.
  */
 function wipeNode(node: StackNode, token: string | null, context: FaultContext): Injection {

@@ -57,11 +57,11 @@ it("says nothing of our images for the user's project, a watched cluster, or a r
 });
 
 it.each([
-  ['patroni/patroni.yml', 'max_connections: 500'],
-  ['patroni/configure', "[{'checkpoint': 'fast'}]) + no_sync()"],
-  ['patroni/service/patroni/finish', 'sleep 0.1'],
-  ['pgbouncer/image/pgbouncer.ini', 'default_pool_size = 800'],
-  ['consul/docker-compose.yml', 'raft_multiplier = ${PATRONI_CHAOS_CONSUL_RAFT_MULTIPLIER:-1}'],
+  ['images/patroni/patroni.yml', 'max_connections: 500'],
+  ['images/patroni/configure', "[{'checkpoint': 'fast'}]) + no_sync()"],
+  ['images/patroni/service/patroni/finish', 'sleep 0.1'],
+  ['images/pgbouncer/image/pgbouncer.ini', 'default_pool_size = 800'],
+  ['topologies/consul/docker-compose.yml', 'raft_multiplier = ${PATRONI_CHAOS_CONSUL_RAFT_MULTIPLIER:-1}'],
 ])('quotes what compose/%s has: %s', (file, text) => {
   expect(readFileSync(join(composeDirectory(), file), 'utf8')).toContain(text);
 });

@@ -31,7 +31,10 @@ export const OBSERVER_PORT_NUMBER = USUAL_PORTS.etcd - 1;
 const LOOPBACK_PORT = 10_000 + USUAL_PORTS.etcd;
 export const DATA_DIRECTORY = '/var/lib/etcd/data';
 
-/** A wipe with `token: new` leaves a suffix for the token, as for compose/etcd/start. No text of the file is evaluated. */
+/**
+ * A wipe with `token: new` leaves a suffix for the token, as for compose/images/etcd/start. No text of the file is
+ * evaluated.
+ */
 const START = escaped(`
 [[ ! -v CHAOS_TLS_KEY ]] || /opt/tls/issue etcd peer || exit
 cd /tmp
@@ -171,7 +174,7 @@ function clientOfOurs(twin: Twin, node: string, usualApi: number): NodeChange {
 
 /**
  * Patroni takes its client from variables, which overrule its file. The file names the harness's ports, at which
- * compose/patroni/patroni waits for etcd's first leader: that wait has no client certificate.
+ * compose/images/patroni/patroni waits for etcd's first leader: that wait has no client certificate.
  */
 function clientOfUsers(twin: Twin, node: string, members: readonly EtcdMember[], usualApi: number): NodeChange {
   const { hosts, layout, plan } = twin;

@@ -1,5 +1,5 @@
 # 1 × ZooKeeper, 2 × Patroni/PostgreSQL, 1 × HAProxy with the entry on port 5432. To start it by hand:
-# docker compose -f compose/zookeeper-single/docker-compose.yml up
+# docker compose -f compose/topologies/zookeeper-single/docker-compose.yml up
 # The services are those of ../zookeeper/docker-compose.yml. Images are named again: the harness looks for them here.
 name: patroni-chaos-zookeeper-single
 

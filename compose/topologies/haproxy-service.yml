@@ -4,7 +4,7 @@ services:
   haproxy:
     image: patroni-chaos/haproxy:${PATRONI_CHAOS_TAG:-local}
     build:
-      context: .
+      context: ../images
       target: haproxy
       args:
         SUITE: ${PATRONI_CHAOS_SUITE:-trixie}

@@ -1,10 +1,10 @@
 # The default's cluster, with all ways of clients to the leader side by side. To start it by hand:
-# docker compose -f compose/routes/docker-compose.yml up
-# A route's own settings are here and in ../topologies/routes.yaml, which a test compares.
+# docker compose -f compose/topologies/routes/docker-compose.yml up
+# A route's own settings are here and in ../routes.yaml, which a test compares.
 name: patroni-chaos-routes
 
 x-build: &build
-  context: ..
+  context: ../../images
   target: haproxy-keepalived
   args:
     SUITE: ${PATRONI_CHAOS_SUITE:-trixie}
@@ -14,7 +14,7 @@ x-vip: &vip
   CHAOS_KEEPALIVED_CHECK_INTERVAL: ${PATRONI_CHAOS_KEEPALIVED_CHECK_INTERVAL:-2}
 
 # Beside every Patroni there is what the routes that lead straight to PostgreSQL or through a PgBouncer need. The numbers
-# of moving addresses are their places from the end of the network, as in ../topologies/routes.yaml.
+# of moving addresses are their places from the end of the network, as in ../routes.yaml.
 x-patroni: &patroni
   image: patroni-chaos/patroni-routes:${PATRONI_CHAOS_TAG:-local}
   build:
@@ -70,27 +70,27 @@ x-pgbouncer-environment: &pgbouncer-environment
 
 services:
   etcd1:
-    extends: { file: ../docker-compose.yml, service: etcd1 }
+    extends: { file: ../../docker-compose.yml, service: etcd1 }
   etcd2:
-    extends: { file: ../docker-compose.yml, service: etcd2 }
+    extends: { file: ../../docker-compose.yml, service: etcd2 }
   etcd3:
-    extends: { file: ../docker-compose.yml, service: etcd3 }
+    extends: { file: ../../docker-compose.yml, service: etcd3 }
 
   patroni1:
-    extends: { file: ../docker-compose.yml, service: patroni1 }
+    extends: { file: ../../docker-compose.yml, service: patroni1 }
     <<: *patroni
     ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI1_PGBOUNCER:-64321}:6432']
   patroni2:
-    extends: { file: ../docker-compose.yml, service: patroni2 }
+    extends: { file: ../../docker-compose.yml, service: patroni2 }
     <<: *patroni
     ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI2_PGBOUNCER:-64322}:6432']
   patroni3:
-    extends: { file: ../docker-compose.yml, service: patroni3 }
+    extends: { file: ../../docker-compose.yml, service: patroni3 }
     <<: *patroni
     ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI3_PGBOUNCER:-64323}:6432']
 
   haproxy:
-    extends: { file: ../docker-compose.yml, service: haproxy }
+    extends: { file: ../../docker-compose.yml, service: haproxy }
 
   # The checks of profile `production`, whatever the profile.
   haproxy-lab-b:

@@ -1,13 +1,13 @@
 # 3 × etcd, 2 × Patroni/PostgreSQL with PgBouncer, 2 × HAProxy with keepalived. To start it by hand:
-# docker compose -f compose/reference/docker-compose.yml up
-# The services are those of ../docker-compose.yml, with its variables and images. The defaults here are those in which
-# profile `reference` differs from `production`.
+# docker compose -f compose/topologies/reference/docker-compose.yml up
+# The services are those of ../../docker-compose.yml, with its variables and images. The defaults here are those in
+# which profile `reference` differs from `production`.
 name: patroni-chaos-reference
 
 x-patroni: &patroni
   image: patroni-chaos/patroni-pgbouncer:${PATRONI_CHAOS_TAG:-local}
   build: &build
-    context: ..
+    context: ../../images
     target: patroni-pgbouncer
     args:
       SUITE: ${PATRONI_CHAOS_SUITE:-trixie}
@@ -31,7 +31,7 @@ x-haproxy-environment: &haproxy-environment
   CHAOS_HAPROXY_NODES: patroni1 patroni2
   # PgBouncer's port.
   CHAOS_HAPROXY_SERVER_PORT: '6432'
-  # The address: the 10th from the end of the network, as in ../topologies/reference.yaml.
+  # The address: the 10th from the end of the network, as in ../reference.yaml.
   CHAOS_VIP: '10'
   CHAOS_KEEPALIVED_ADVERT_INT: ${PATRONI_CHAOS_KEEPALIVED_ADVERT_INT:-2}
   CHAOS_KEEPALIVED_CHECK_INTERVAL: ${PATRONI_CHAOS_KEEPALIVED_CHECK_INTERVAL:-2}
@@ -45,18 +45,18 @@ x-volume: &volume
 
 services:
   etcd1:
-    extends: { file: ../docker-compose.yml, service: etcd1 }
+    extends: { file: ../../docker-compose.yml, service: etcd1 }
   etcd2:
-    extends: { file: ../docker-compose.yml, service: etcd2 }
+    extends: { file: ../../docker-compose.yml, service: etcd2 }
   etcd3:
-    extends: { file: ../docker-compose.yml, service: etcd3 }
+    extends: { file: ../../docker-compose.yml, service: etcd3 }
 
   patroni1:
-    extends: { file: ../docker-compose.yml, service: patroni1 }
+    extends: { file: ../../docker-compose.yml, service: patroni1 }
     <<: *patroni
     ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI1_PGBOUNCER:-64321}:6432']
   patroni2:
-    extends: { file: ../docker-compose.yml, service: patroni2 }
+    extends: { file: ../../docker-compose.yml, service: patroni2 }
     <<: *patroni
     ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PATRONI2_PGBOUNCER:-64322}:6432']
 

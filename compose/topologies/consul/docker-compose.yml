@@ -1,11 +1,11 @@
 # 3 × Consul, 3 × Patroni/PostgreSQL, 1 × HAProxy: the default stack, with another DCS. To start it by hand:
-# docker compose -f compose/consul/docker-compose.yml up
+# docker compose -f compose/topologies/consul/docker-compose.yml up
 name: patroni-chaos-consul
 
 x-consul: &consul
   image: patroni-chaos/consul:${PATRONI_CHAOS_TAG:-local}
   build: &build
-    context: ..
+    context: ../../images
     target: consul
     args:
       SUITE: ${PATRONI_CHAOS_SUITE:-trixie}
@@ -31,7 +31,7 @@ x-patroni: &patroni
     # Patroni asks the agent on its own host.
     CHAOS_DCS: '{"consul": {"host": "127.0.0.1:8500", "checks": [${PATRONI_CHAOS_CONSUL_CHECKS:+"serfHealth"}]}}'
     CHAOS_CONSUL_SERVERS: *servers
-    # vip-manager: the place of its address from the end of the network, as in ../topologies/consul.yaml.
+    # vip-manager: the place of its address from the end of the network, as in ../consul.yaml.
     CHAOS_VIP: '13'
     CHAOS_VIP_MANAGER_INTERVAL: ${PATRONI_CHAOS_VIP_MANAGER_INTERVAL:-1000}
   # For vip-manager.
@@ -62,16 +62,16 @@ services:
     volumes: ['consul3:/var/lib/consul']
 
   patroni1:
-    extends: { file: ../docker-compose.yml, service: patroni1 }
+    extends: { file: ../../docker-compose.yml, service: patroni1 }
     <<: *patroni
   patroni2:
-    extends: { file: ../docker-compose.yml, service: patroni2 }
+    extends: { file: ../../docker-compose.yml, service: patroni2 }
     <<: *patroni
   patroni3:
-    extends: { file: ../docker-compose.yml, service: patroni3 }
+    extends: { file: ../../docker-compose.yml, service: patroni3 }
     <<: *patroni
   haproxy:
-    extends: { file: ../docker-compose.yml, service: haproxy }
+    extends: { file: ../../docker-compose.yml, service: haproxy }
 
 networks:
   cluster:

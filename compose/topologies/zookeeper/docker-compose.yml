@@ -1,11 +1,11 @@
 # 3 × ZooKeeper, 2 × Patroni/PostgreSQL, 1 × HAProxy with the entry on port 5432. To start it by hand:
-# docker compose -f compose/zookeeper/docker-compose.yml up
+# docker compose -f compose/topologies/zookeeper/docker-compose.yml up
 name: patroni-chaos-zookeeper
 
 x-zookeeper: &zookeeper
   image: patroni-chaos/zookeeper:${PATRONI_CHAOS_TAG:-local}
   build: &build
-    context: ..
+    context: ../../images
     target: zookeeper
     args:
       SUITE: ${PATRONI_CHAOS_SUITE:-trixie}
@@ -51,10 +51,10 @@ services:
     volumes: ['zookeeper3:/var/lib/zookeeper']
 
   patroni1:
-    extends: { file: ../docker-compose.yml, service: patroni1 }
+    extends: { file: ../../docker-compose.yml, service: patroni1 }
     <<: *patroni
   patroni2:
-    extends: { file: ../docker-compose.yml, service: patroni2 }
+    extends: { file: ../../docker-compose.yml, service: patroni2 }
     <<: *patroni
   haproxy:
     extends: { file: ../haproxy-service.yml, service: haproxy }

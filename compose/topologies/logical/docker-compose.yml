@@ -1,5 +1,5 @@
 # The default stack and a logical subscriber, as an analytics database is. To start it by hand:
-# docker compose -f compose/logical/docker-compose.yml up
+# docker compose -f compose/topologies/logical/docker-compose.yml up
 name: patroni-chaos-logical
 
 x-patroni-environment:
@@ -18,27 +18,27 @@ x-volume: &volume
 
 services:
   etcd1:
-    extends: { file: ../docker-compose.yml, service: etcd1 }
+    extends: { file: ../../docker-compose.yml, service: etcd1 }
   etcd2:
-    extends: { file: ../docker-compose.yml, service: etcd2 }
+    extends: { file: ../../docker-compose.yml, service: etcd2 }
   etcd3:
-    extends: { file: ../docker-compose.yml, service: etcd3 }
+    extends: { file: ../../docker-compose.yml, service: etcd3 }
   patroni1:
-    extends: { file: ../docker-compose.yml, service: patroni1 }
+    extends: { file: ../../docker-compose.yml, service: patroni1 }
     environment: *patroni-environment
   patroni2:
-    extends: { file: ../docker-compose.yml, service: patroni2 }
+    extends: { file: ../../docker-compose.yml, service: patroni2 }
     environment: *patroni-environment
   patroni3:
-    extends: { file: ../docker-compose.yml, service: patroni3 }
+    extends: { file: ../../docker-compose.yml, service: patroni3 }
     environment: *patroni-environment
   haproxy:
-    extends: { file: ../docker-compose.yml, service: haproxy }
+    extends: { file: ../../docker-compose.yml, service: haproxy }
 
   subscriber:
     image: patroni-chaos/subscriber:${PATRONI_CHAOS_TAG:-local}
     build:
-      context: ..
+      context: ../../images
       target: subscriber
       args:
         SUITE: ${PATRONI_CHAOS_SUITE:-trixie}
