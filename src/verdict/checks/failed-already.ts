@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../../history/events.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { analyse } from './analyse.js';
 import { CHECKS, hasTag } from './index.js';
-import { isStuckUnderAnyLoad } from './kinds/rejoin.js';
+import { isStuckUnderAnyLoad } from './kinds/rewind.js';
 import { phaseStart } from '../measure/events/facts.js';
 import { RECOVERED_MS } from '../measure/outage/downtime.js';
 import { runCheck } from './run-check.js';

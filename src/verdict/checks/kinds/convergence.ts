@@ -9,7 +9,7 @@ import { lastingObstacleOf } from '../../measure/rejoin/stuck-node.js';
 import { findTwinTimeline, type TwinTimeline } from '../../measure/rejoin/twin-timelines.js';
 import { waitedInVain } from '../../measure/events/waits.js';
 import { defineCheck, fail, inconclusive, leaderUnread, pass, type Finding } from '../check.js';
-import { isStuckUnderAnyLoad } from './rejoin.js';
+import { isStuckUnderAnyLoad } from './rewind.js';
 import { describeUnsynced } from '../../measure/writes/power-loss.js';
 import { listChangedParameters } from '../../measure/cluster/changed-parameters.js';
 import { formatList } from '../../../core/words.js';

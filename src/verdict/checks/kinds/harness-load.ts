@@ -1,6 +1,6 @@
 import { harnessLoadOf, type HarnessLoad } from '../../measure/harness/harness-load.js';
 import { defineCheck, inconclusive, pass } from '../check.js';
-import { findLowerBoundMs } from './write-outage.js';
+import { findLowerBoundMs } from './failover-time.js';
 
 /**
  * Whether the harness's own connections, and the sessions that they left at a server, stayed within their limits, so

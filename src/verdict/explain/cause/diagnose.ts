@@ -3,7 +3,7 @@ import { durationOf } from '../../../core/interval.js';
 import { formatList, sentence } from '../../../core/words.js';
 import { fingerprintError } from '../../../history/log-error.js';
 import { hasTag, type CheckName } from '../../checks/index.js';
-import { findLowerBoundMs, upperBound } from '../../checks/kinds/write-outage.js';
+import { findLowerBoundMs, upperBound } from '../../checks/kinds/failover-time.js';
 import type { Check } from '../../checks/result.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { heldTheKey, sawLeaderKey } from '../../measure/failover/leader.js';

@@ -2,7 +2,7 @@ import { HOLDUP_LINES, readHoldupLine, type HoldupLine } from '../../../history/
 import { routeOf } from '../../../history/route.js';
 import { isAllOfDcs } from '../../../scenario/faults/kinds/partition.js';
 import { faultOf } from '../../../scenario/faults/registry.js';
-import { upperBound } from '../../checks/kinds/write-outage.js';
+import { upperBound } from '../../checks/kinds/failover-time.js';
 import { findBar, findSyncKey, isLeftOutOfSyncKey } from '../../measure/cluster/sync-key.js';
 import { listRestarts } from '../../measure/events/restarts.js';
 import { overlapMs } from '../../../core/interval.js';

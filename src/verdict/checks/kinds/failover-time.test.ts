@@ -5,7 +5,7 @@ import { scenario } from '../../judge/testing/cases.js';
 import type { HistoryBuilder } from '../../judge/testing/history.js';
 import { abortAt, beginRun, replaceParts, span } from '../../judge/testing/parts.js';
 import { timeOutage } from '../../judge/testing/timed-outage.js';
-import { writeOutage } from './write-outage.js';
+import { writeOutage } from './failover-time.js';
 
 const analyseFor = (limit: string, builder: HistoryBuilder) =>
   analyse(scenario({}, { writeOutage: limit }), builder.events());

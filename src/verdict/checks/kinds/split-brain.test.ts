@@ -5,7 +5,7 @@ import { FROZEN_SCENARIO, scenario } from '../../judge/testing/cases.js';
 import type { HistoryBuilder } from '../../judge/testing/history.js';
 import { beginRun, replaceParts } from '../../judge/testing/parts.js';
 import { routedSplitBrain } from './routed-split-brain.js';
-import { staleWrites } from './stale-writes.js';
+import { staleWrites } from './split-brain.js';
 
 const during = (from: number, to: number) => ({ from, to, every: 500 });
 
