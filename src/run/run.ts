@@ -3,62 +3,30 @@ import { clockFrom, newClockOrigin, wallNow, type Clock, type ClockOrigin } from
 import { asChaosError, type ChaosError, BaselineError, InterruptedError, NotPossibleError } from '../core/errors.js';
 import { Cleanup } from '../core/cleanup.js';
 import { preferRemoval } from '../core/removal.js';
-import { sleep } from '../core/wait.js';
 import type { Cluster } from '../cluster/components/cluster.js';
-import { requireRoutesInReach } from '../cluster/components/vip/bridge-access.js';
-import { requireCapabilities } from '../scenario/faults/capabilities.js';
 import { PollRate } from '../history/poll-rate.js';
 import type { HistoryEvent, RecordEvent, RunPhase, Aborted } from '../history/events.js';
 import { Recorder } from '../history/recorder.js';
 import type { RunResult } from '../verdict/explain/run-result.js';
-import { isFault, singleSteps } from '../scenario/file/steps.js';
 import { engineAnswers } from '../infra/docker/engine.js';
-import { requireVersions } from '../cluster/topology/versions.js';
-import { remotesOf } from '../infra/remote/remotes.js';
-import { withoutApplyDelay } from './config/apply-delay.js';
-import { awaitCaughtUp, awaitCondition, recovery, type ConditionContext } from './steps/conditions.js';
 import { observeMachine } from './observe/machine.js';
 import { explainByMachine } from './stack/busy-machine.js';
 import { createRunDirectory, type RunDirectory } from './output/directory.js';
-import { readAllLedgers } from './load/final-read.js';
-import { awaitLoopPhase, followHaLoop, type HaCycleContext } from './steps/ha-cycle.js';
-import { requireFit } from '../targets/shared/use-project.js';
-import { requireHazard } from '../scenario/file/fixed-hazard.js';
-import { requirePremise } from '../scenario/file/premise.js';
-import { hasUsersProxy } from '../scenario/file/users-proxy.js';
-import { awaitReads, awaitRoutes, safeRoutes } from './load/route-proof.js';
-import { awaitFirstRead, awaitFirstWrite, runSteadyPhase } from './load/steady.js';
-import { runRounds } from './steps/run-steps.js';
-import { followStuckNode } from './steps/stuck-node.js';
-import { separateProbe } from './load/client-ports.js';
-import { targetsOf } from './load/targets.js';
 import { ClusterView } from './observe/view.js';
+import { admit } from './phases/admit.js';
+import { bringUp } from './phases/bring-up.js';
+import { holdSteady, injectFaults } from './phases/faults.js';
+import { drain, readFinalState } from './phases/finish.js';
+import { recover } from './phases/recover.js';
+import { startLoad } from './phases/start-load.js';
 import { writeScenario } from './output/write-scenario.js';
 import { stamp, type RunState, type RunOptions } from './run-state.js';
 import { explainFailedStart, watchPreparation } from './stack/failed-start.js';
-import { obtainStack } from './stack/obtain-stack.js';
-import { observeAndLoad } from './load/observe-and-load.js';
-import { PARTS } from './parts/registry.js';
-import { allowanceForData } from './data/database.js';
-import { startActions } from './steps/start-actions.js';
-import { requireCommandsAllowed, requireRoleForServices, requireServicesAllowed } from '../scenario/file/commands.js';
 import { NoClusterError, weighNoCluster } from '../targets/stack/no-cluster.js';
-import { protectState } from './state/protect.js';
-import { keepApart } from './state/keep-apart.js';
-import { listLastingParameters } from './steps/change.js';
-import { followNewLeaders } from './state/new-leaders.js';
-import { awaitPreemption } from './steps/await-preemption.js';
-import { areWritesDown, awaitAnswers, findMeasuredUntilMs, outlastOutage, outlastRto } from './load/outlast-rto.js';
-import { createAimer } from './steps/aim.js';
-import { VerdictFollower } from './steps/follow-verdict.js';
 import { maskScenario } from '../scenario/file/mask.js';
-import { awaitLateOutage } from './load/late-outage.js';
 import { showNodesIn } from '../core/node-names.js';
 import { rememberCluster } from './stack/kept-cluster.js';
 import { maskMessage } from '../core/secrets/mask.js';
-
-/** A route without an acknowledged write for this long is down, even under the slowest load. */
-const SILENT_MS = 3000;
 
 export interface RunOutcome {
   result: RunResult;
@@ -170,128 +138,29 @@ class Run implements RunState {
 
   /** The flow of every run. */
   private async phases(): Promise<void> {
-    const { scenario, settings, engine, images, project } = this.options;
-    requirePremise(scenario);
-    requireVersions(this.options);
-    requireHazard(scenario, settings.packages);
-    requireServicesAllowed(scenario, this.options);
-    if (project?.lacksRole) requireRoleForServices(scenario);
-    await requireFit(scenario);
-    const protection = project && (await protectState(this, project));
-    const readNewLeader = project && protection && followNewLeaders(this, project, protection.before);
-    await requireFit(scenario, project);
-    requireCommandsAllowed(scenario, this.options.allowCommands);
-    if (engine && !project) requireRoutesInReach(engine, this.options.topology, scenario.stack.routes);
-    if (engine && images) await requireCapabilities({ engine, images }, singleSteps(scenario.steps).filter(isFault));
-    const parts = PARTS.flatMap((part) => part(this) ?? []);
-    for (const part of parts) await part.beforeStack?.();
+    const admitted = await admit(this);
 
     this.enter('bring-up');
-    const stack = await obtainStack(this, (running) => {
+    const ready = await bringUp(this, admitted, (running) => {
       this.cluster = running.cluster;
       watchPreparation(this, running, this.started.signal);
     });
-    const { cluster } = stack;
-    protection?.restoreRoutesAtEnd(cluster);
-    const targets = await separateProbe(this, cluster, targetsOf(cluster, scenario.stack.routes));
-    const remotes = remotesOf(engine, { ...cluster, isOwnStack: !project }, project?.target.remoteOf);
-    const ready = { ...stack, targets, remotes };
-    for (const part of parts) await part.stackReady?.(ready);
     this.started.abort();
-    const { injector, workload, loop } = await observeAndLoad(this, ready);
-    const loaded = { ...ready, injector };
-    const actions = startActions(this, loaded, readNewLeader);
-    const { clock, record, signal } = this;
-    const allowanceMs = () => allowanceForData(this.recorder.events);
-    const context = {
-      clock,
-      record,
-      signal,
-      allowanceMs,
-      timeouts: { failover: scenario.failoverTimeout?.ms, recovered: scenario.recoveryTimeout?.ms },
-      stuckNode: followStuckNode(scenario, this.recorder, this.clock),
-      isDecided: this.followVerdict(loop),
-    };
-
-    await awaitFirstWrite(this.view, this.signal);
-    await awaitFirstRead(this);
-    await awaitRoutes(scenario.stack.routes, this.view, 'firstWrite', context);
-    for (const part of parts) await part.loadStarted?.(loaded);
-    await runSteadyPhase(this, workload);
-    // The run before this one had left a whole cluster when this run's clock began.
-    if (project && this.options.stateListener?.hasRun) await keepApart(this, 0);
-    for (const part of parts) await part.beforeFaults?.(loaded);
-    const loopOffsetMs = await awaitLoopPhase(this.view.leader, this.options.loopShare, loop);
-
+    const loaded = await startLoad(this, admitted, ready);
+    const loopOffsetMs = await holdSteady(this, loaded);
     const readBefore = this.view.lastRead;
+
     this.enter('faults', loopOffsetMs);
-    const whole = () => recovery(cluster, { view: this.view, clock: this.clock }, context.stuckNode);
-    const awaitRecovered = () =>
-      withoutApplyDelay(settings, targets, () => awaitCondition('recovered', 'recovered', whole(), context));
-    const awaitSettled = async (): Promise<boolean> => {
-      await awaitPreemption(this, cluster);
-      return awaitRecovered();
-    };
-    const patient = { ...context, view: this.view, listUnanswered: workload.listUnanswered };
-    const steps = this.options.liveSteps?.(this, ready) ?? scenario.steps;
-    await runRounds(
-      { ...scenario, steps },
-      {
-        ...context,
-        injector,
-        actions,
-        view: this.view,
-        loop: followHaLoop(loop),
-        awaitRecovered: awaitSettled,
-        outlastRto: () => outlastRto(scenario, patient),
-        aimer: createAimer(this.options, { ...loop, view: this.view, record }),
-        outlastOutage: (isUntilFailover) =>
-          outlastOutage(scenario, { ...patient, loop: followHaLoop(loop) }, isUntilFailover),
-        readNewLeader,
-      },
-    );
+    await injectFaults(this, loaded);
 
     this.enter('recover');
-    await actions.heal('all');
-    let isWhole = await awaitRecovered();
-    const wholeMs = clock.now();
-    const hasReplica = context.stuckNode() === null || Object.keys(targets.direct).length > 2;
-    if (isWhole && hasReplica && hasUsersProxy(scenario.stack)) await awaitReads(readBefore, this.view, context);
-    await awaitRoutes(safeRoutes(scenario.stack, cluster.topology), this.view, 'routes', context);
-    await sleep(scenario.after.ms, this.signal);
-    if (isWhole && (await awaitLateOutage(scenario, patient, wholeMs))) isWhole = await awaitRecovered();
-    if (isWhole) await awaitAnswers(scenario, patient);
-    await readNewLeader?.();
-    const settledMs = clock.now();
-    for (const part of parts) await part.beforeDrain?.(loaded);
-    // The clients may have taken long to stop.
-    if (isWhole && (await awaitLateOutage(scenario, patient, settledMs))) isWhole = await awaitRecovered();
+    const isWhole = await recover(this, loaded, readBefore);
 
     this.enter('drain');
-    await workload.drain();
-    // These have had all the time of the recovery.
-    const down = isWhole ? [] : [...this.view.silentNodes];
-    await withoutApplyDelay(settings, targets, () => awaitCaughtUp(targets, context, down));
+    const down = await drain(this, loaded, isWhole);
 
     this.enter('final-read');
-    await readAllLedgers(targets, this.clock, this.record, listLastingParameters(this.options), down);
-    for (const part of parts) await part.afterFinalRead?.(loaded);
-    const items = await injector.leftovers();
-    this.record({ kind: 'leftovers', ...stamp(this, 'runner'), items });
-    // Another run may follow on this cluster.
-    if (project ?? this.options.stacks) await awaitPreemption(this, cluster);
-  }
-
-  /** A user's cluster is always watched until it is whole. */
-  private followVerdict(timers: HaCycleContext): ConditionContext['isDecided'] {
-    const { scenario, project } = this.options;
-    const follower = new VerdictFollower(scenario, this.recorder, this.clock, timers);
-    this.recorder.subscribe(follower.follow);
-    // A missed limit is still measured, but not at the cost of a user's cluster.
-    const isMeasuring = (): boolean =>
-      areWritesDown(this.view, this.clock.now() - SILENT_MS, this.view.safeRoutes) &&
-      this.clock.now() < findMeasuredUntilMs(scenario, this.view, this.view.safeRoutes);
-    return async (what) => (project ? what === 'failover' : !isMeasuring()) && follower.isDecided();
+    await readFinalState(this, loaded, down);
   }
 
   private enter(phase: RunPhase, loopOffsetMs?: number): void {

@@ -3,13 +3,12 @@ import type { AmcheckResult } from '../../history/data.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
 import { checkNodes } from '../data/amcheck.js';
 import { listCrashedNodes } from '../data/crashed-nodes.js';
-import { stamp } from '../run-state.js';
-import type { RunPart } from './part.js';
+import { stamp, type RunState } from '../run-state.js';
+import type { PartHooks } from './part.js';
 
 /** Looks for damage in the data of the nodes that crashed or were rewound. It never touches a user's own cluster. */
-export const amcheck: RunPart = (run) => {
-  const { scenario, settings, project } = run.options;
-  if (!scenario.stack.data || scenario.stack.project || project) return null;
+export function amcheck(run: RunState): PartHooks {
+  const { settings } = run.options;
   return {
     afterFinalRead: async ({ targets }) => {
       const { events } = run.recorder;
@@ -23,4 +22,4 @@ export const amcheck: RunPart = (run) => {
       await withoutApplyDelay(settings, targets, () => checkNodes(nodes, members, run.signal, record));
     },
   };
-};
+}

@@ -10,7 +10,7 @@ import { ARCHIVE_SCRIPTS, PGBACKREST } from '../../cluster/topology/add-ons/arch
 import { CREATE_TABLES, SELECT_RUNS } from '../../scenario/workload/tables.js';
 import { stamp, type RunState } from '../run-state.js';
 import { containerIdOf, requireDocker } from '../../infra/remote/docker.js';
-import type { ReadyStack, RunPart } from './part.js';
+import type { ReadyStack, PartHooks } from './part.js';
 import { maskOutput } from '../../core/secrets/mask.js';
 
 type Restored = Pick<ArchiveRestore, 'outcome' | 'timeline' | 'present' | 'message'>;
@@ -30,8 +30,7 @@ FROM (SELECT writer, json_agg(json_build_array(first, last) ORDER BY first) AS r
       FROM (${SELECT_RUNS}) AS runs GROUP BY writer) AS writers`;
 
 /** Restores the WAL archive at the end of a run, for the check `archive`. */
-export const archive: RunPart = (run) => {
-  if (!run.options.scenario.stack.archive) return null;
+export function archive(run: RunState): PartHooks {
   return {
     // The restore must not depend on the WAL of earlier runs, which may have a gap.
     stackReady: ({ cluster, used }) => (used ? takeBackup(run, cluster) : undefined),
@@ -44,7 +43,7 @@ export const archive: RunPart = (run) => {
       run.record({ kind: 'archive-restore', ...stamp(run, 'archive'), startMs, ...restored });
     },
   };
-};
+}
 
 async function takeBackup({ options, signal }: RunState, cluster: Cluster): Promise<void> {
   const containerId = containerIdOf(await leaderOf(cluster));

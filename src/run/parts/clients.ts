@@ -7,17 +7,16 @@ import { createDriver } from '../clients/driver.js';
 import { RunningClient } from '../clients/running-client.js';
 import { Service } from '../clients/service.js';
 import type { RunState } from '../run-state.js';
-import type { RunPart } from './part.js';
+import type { PartHooks } from './part.js';
 
 /** Real drivers, users' images and HTTP services that go through the faults, beside the load. */
-export const clients: RunPart = (run) => {
+export function clients(run: RunState): PartHooks {
   const all = clientsOf(run.options.scenario.clients).map(
     (client) =>
       new RunningClient(run, client, (listener) =>
         client.url === undefined ? createDriver(run, client, listener) : new Service(run, client, listener),
       ),
   );
-  if (all.length === 0) return null;
   const logged: StatementError[] = [];
   run.recorder.subscribe((event) => {
     if (event.kind === 'statement-error') logged.push(event);
@@ -59,7 +58,7 @@ export const clients: RunPart = (run) => {
       for (const one of all) await one.program.readWrites?.();
     },
   };
-};
+}
 
 /** When the first step acted on the cluster. In a run without such a step, when the steps began. */
 function findFaultMs({ recorder: { events } }: RunState): number {

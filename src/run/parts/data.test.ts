@@ -7,6 +7,6 @@ it.each([{ data: '1GB' }, { walToReplay: '1GB' }, { extensions: ['postgis'] }, {
   "puts no %j into a user's project",
   async (stack) => {
     const scenario = buildScenario([], { stack: { ...stack, project: PROJECT } });
-    await expect(data({ options: { scenario } } as never)?.beforeStack?.()).rejects.toThrow('not done to the project');
+    await expect(data({ options: { scenario } } as never).beforeStack?.()).rejects.toThrow('not done to the project');
   },
 );

@@ -1,7 +1,6 @@
 import { NotPossibleError } from '../../core/errors.js';
 import { readRecoveryLine } from '../../history/data.js';
 import { dataIssues } from '../../scenario/file/data-files.js';
-import { hasData } from '../../scenario/file/data.js';
 import { dumpNeedsOf } from '../../scenario/file/dumps/dump-needs.js';
 import { BackgroundLoad } from '../data/background.js';
 import { stateOf } from '../data/database.js';
@@ -9,13 +8,12 @@ import { loadData } from '../data/load-data.js';
 import { stamp, type RunState } from '../run-state.js';
 import type { Targets } from '../load/targets.js';
 import { requireDocker } from '../../infra/remote/docker.js';
-import type { RunPart } from './part.js';
+import type { PartHooks } from './part.js';
 
 /** Loads the data, runs the background load, and measures the database. A user's project brings its own data. */
-export const data: RunPart = (run) => {
+export function data(run: RunState): PartHooks {
   const { scenario, engine, settings } = run.options;
   const { stack } = scenario;
-  if (!hasData(stack) && !stack.project) return null;
   const background = stack.background && new BackgroundLoad(run, stack.background);
   const onProgress = (text: string): void => run.record({ kind: 'data-progress', ...stamp(run, 'data'), text });
   return {
@@ -50,7 +48,7 @@ export const data: RunPart = (run) => {
     beforeFaults: ({ targets }) => followDatabase(run, targets),
     beforeDrain: () => background?.stop(),
   };
-};
+}
 
 /** Records the leader's size and last checkpoint: now, and after each checkpoint until the first fault. */
 async function followDatabase(run: RunState, { direct }: Targets): Promise<void> {

@@ -10,19 +10,18 @@ import { delayedMembers, withoutApplyDelay } from '../config/apply-delay.js';
 import { awaitWhole } from '../steps/conditions.js';
 import { switchOver } from '../steps/switch-over.js';
 import type { Targets } from '../load/targets.js';
-import type { RunPart } from './part.js';
+import type { RunState } from '../run-state.js';
+import type { PartHooks } from './part.js';
 
 /** Has `stack.firstLeader` lead before the load begins. */
-export const firstLeader: RunPart = ({ options: { scenario, settings }, signal }) => {
-  const name = scenario.stack.firstLeader;
-  if (name === undefined) return null;
+export function firstLeader({ options: { settings }, signal }: RunState, name: string): PartHooks {
   return {
     stackReady: ({ cluster, targets }) =>
       cluster.isUserProject
         ? switchTo(name, cluster, targets, signal)
         : withoutApplyDelay(settings, targets, () => makeLeader(cluster, name, signal)),
   };
-};
+}
 
 /** As makeLeader, on the user's cluster, where no handover is forced. */
 async function switchTo(name: string, cluster: Cluster, targets: Targets, signal: AbortSignal): Promise<void> {

@@ -1,5 +1,4 @@
 import type { Injector } from '../../scenario/faults/injector.js';
-import type { RunState } from '../run-state.js';
 import type { RunningStack } from '../stack/start-stack.js';
 import type { Targets } from '../load/targets.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
@@ -17,8 +16,11 @@ export interface LoadedStack extends ReadyStack {
   injector: Injector;
 }
 
-/** In the order of a run. A hook that throws ends the run, so whatever a part starts belongs into `run.cleanup`. */
-interface PartHooks {
+/**
+ * A part is something that only some runs do; `registry.ts` says which. Its hooks are in the order of a run. One that
+ * throws ends the run, so whatever a part starts belongs into `run.cleanup`.
+ */
+export interface PartHooks {
   /** Nothing has been started: the place to refuse or skip the run. */
   beforeStack?: () => Promise<void> | void;
   /** Nothing observes the cluster yet, and there is no load. */
@@ -32,9 +34,6 @@ interface PartHooks {
   /** The ledgers are in the history, and the stack is still up. */
   afterFinalRead?: (stack: LoadedStack) => Promise<void> | void;
 }
-
-/** Something that only some runs do. It is called once for each run, and returns null if the run does not need it. */
-export type RunPart = (run: RunState) => PartHooks | null;
 
 /** The tag of a run that prepares a shared cluster for its tests. What it changes is meant to stay. */
 export const SET_UP_TAG = 'set-up';

@@ -12,12 +12,10 @@ import { arrangePlacement, readPlacement, type Obstacles, type PlacementContext 
 import { listMovableRoles } from '../placement/roles.js';
 import { stamp, type RunState } from '../run-state.js';
 import { makeLeader } from './first-leader.js';
-import type { ReadyStack, RunPart } from './part.js';
+import type { ReadyStack, PartHooks } from './part.js';
 
 /** Arranges a twin as `placement` says, and records where the roles are before the fault. A user's cluster is only read. */
-export const placement: RunPart = (run) => {
-  const wanted = run.options.scenario.placement;
-  if (!wanted) return null;
+export function placement(run: RunState, wanted: WantedPlacement): PartHooks {
   let obstacles: Obstacles = {};
   return {
     stackReady: async (stack) => {
@@ -34,7 +32,7 @@ export const placement: RunPart = (run) => {
       run.record({ kind: 'placement', ...stamp(run, 'runner'), placement: { ...found, roles } });
     },
   };
-};
+}
 
 function createContext(
   { target }: WantedPlacement,

@@ -26,9 +26,9 @@ it.each([
   simulateTime();
 
   const [cleanup, replace] = [new Cleanup(), vi.fn()];
-  const options = { liveSteps: vi.fn(), stacks: { replace }, attach, scenario: { title: 'a test', tags: [] } };
-  const part = sharedSettings({ options, cleanup, signal: new AbortController().signal } as never);
-  await part?.stackReady?.({ cluster, targets: { direct: { db1: {} } } } as never);
+  const options = { attach, scenario: { title: 'a test' } };
+  const part = sharedSettings({ options, cleanup, signal: new AbortController().signal } as never, { replace });
+  await part.stackReady?.({ cluster, targets: { direct: { db1: {} } } } as never);
   status.tags = tags;
 
   expect(await cleanup.close()).toEqual([]);

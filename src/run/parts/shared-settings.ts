@@ -9,7 +9,9 @@ import { retry, waitFor, WaitTimeout, type Seen } from '../../core/wait.js';
 import { readStoredConfig, restoreConfig } from '../config/restore-config.js';
 import { openSuperuserSession } from '../load/superuser-session.js';
 import type { Targets } from '../load/targets.js';
-import { SET_UP_TAG, type RunPart } from './part.js';
+import type { RunState } from '../run-state.js';
+import type { StackPool } from '../stack/stack-pool.js';
+import type { PartHooks } from './part.js';
 
 const SELECT_FILES = `SELECT
   (SELECT coalesce(json_object_agg(name, setting), '{}') FROM pg_file_settings WHERE sourcefile LIKE '%.auto.conf') AS altered,
@@ -19,8 +21,10 @@ const SELECT_FILES = `SELECT
 type NodeSettings = Record<string, unknown> & { 'ALTER SYSTEM': Record<string, string> };
 
 /** After a test on a shared cluster, puts its settings back. Where that fails, the next test gets a new cluster. */
-export const sharedSettings: RunPart = ({ options: { liveSteps, stacks, attach, scenario }, cleanup, signal }) => {
-  if (!liveSteps || !stacks || scenario.tags.includes(SET_UP_TAG)) return null;
+export function sharedSettings(
+  { options: { attach, scenario }, cleanup, signal }: RunState,
+  stacks: Pick<StackPool, 'replace'>,
+): PartHooks {
   const giveUp = async (error: unknown): Promise<void> => {
     const why = error instanceof WaitTimeout ? error.saw : messageOf(error);
     const next = attach ? 'Undo that, or run `patroni-chaos down` and `up`.' : 'The next test gets a new, empty one.';
@@ -39,7 +43,7 @@ export const sharedSettings: RunPart = ({ options: { liveSteps, stacks, attach, 
       });
     },
   };
-};
+}
 
 /** Returns what restores them. That throws if a difference stays. */
 async function rememberSettings(members: readonly StackNode[], targets: Targets): Promise<() => Promise<void>> {

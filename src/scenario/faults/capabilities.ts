@@ -5,7 +5,6 @@ import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
 import { runHelper } from '../../infra/docker/helper-container.js';
 import { FAULTS, type AnyFault, type FaultName, type FaultParameters } from './registry.js';
 import type { Trial } from './trial.js';
-import { TRIAL_RUNS } from './inject/registry.js';
 
 /** The parameters of a step that decide which trials it needs. Missing ones have their default. */
 export type TriedStep = { fault: FaultName } & Partial<FaultParameters>;
@@ -106,7 +105,10 @@ async function carryOut({ engine, images, signal }: TriedEngine, { how }: Trial)
   const image = images.names.tools;
   const work =
     'run' in how
-      ? (typeof how.run === 'string' ? TRIAL_RUNS[how.run] : how.run)(engine, image)
+      ? (typeof how.run === 'string' ? (await import('./inject/registry.js')).TRIAL_RUNS[how.run] : how.run)(
+          engine,
+          image,
+        )
       : runHelper(engine.docker, { image, runId: runLabelOf(newRunOwner(false)), script: how.script });
   await Promise.race([work, ...(signal ? [once(signal, 'abort').then(() => signal.throwIfAborted())] : [])]);
 }

@@ -6,7 +6,6 @@ import { faultOf, type FaultParameters } from './registry.js';
 import { EVERYONE } from './target-schema.js';
 import type { StoredUndo } from './undo/define-undo.js';
 import { nodesHit } from './whole-host.js';
-import { findPrepare } from './inject/registry.js';
 
 /**
  * What a step does to a node, for the plan and for the run. Null: the fault's own code in inject/ does it.
@@ -24,6 +23,11 @@ export function actionOf<Own extends Action>(
   const obstacle = fault.withoutEngine ? fault.withoutEngine(step) : usual;
   if (target.refuse && obstacle !== null) throw target.refuse(obstacle);
   return null;
+}
+
+/** Loads the code of the faults without an effect ahead, since loading it at their step would delay them. */
+export async function preloadFaults(steps: readonly FaultParameters[]): Promise<void> {
+  if (steps.some((step) => !faultOf(step).effect)) await import('./inject/registry.js');
 }
 
 /** The injections of a step. A fault on a whole host is done once. */
@@ -47,7 +51,7 @@ export async function prepareFault(
   for (const node of nodesHit(nodes, step as object, cluster)) {
     if (injections.some(({ alsoHits }) => alsoHits?.includes(node))) continue;
     const action = actionOf(node, step, { nodes: cluster.nodes, runId: cluster.runId, tag: newTag(), peers }, target);
-    if (!action) return findPrepare(step.fault)(targets, step, context);
+    if (!action) return (await import('./inject/registry.js')).findPrepare(step.fault)(targets, step, context);
     injections.push(await action.prepare(context));
   }
   return injections;
