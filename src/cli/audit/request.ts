@@ -1,4 +1,4 @@
-import type { Request, RequestOptions } from '../../commands/request/request.js';
+import { parseRequest, type Request, type RequestOptions } from '../../commands/request/request.js';
 import { sortOptions } from '../../commands/request/sort-options.js';
 import type { OutputOptions } from './output.js';
 import { type AuditRequest, type AuditCommand, readRequest } from '../../audit/input/request.js';
@@ -51,8 +51,7 @@ function parseReading(options: RequestOptions): Request {
   return sortOptions(addProjectSource(options));
 }
 
-/** Loads the targets only for a drill, since that takes longer than an audit of files takes to run. */
 async function loadRequest(command: AuditCommand, options: RequestOptions): Promise<Request> {
   if (command === 'audit') return parseReading(options);
-  return (await import('../../commands/request/request.js')).parseRequest(options);
+  return parseRequest(options);
 }

@@ -30,7 +30,7 @@ export async function campaignCommand(
 ): Promise<CommandResult> {
   const names = [scenarios ?? []].flat();
   const [name] = names;
-  const request = parseRequest(options);
+  const request = await parseRequest(options);
   const { target, stack } = request;
   // Written now, so that an unwritable file is noticed at once, and an old result does not stay.
   await writeOverview([], { junit: options.junit });

@@ -65,7 +65,7 @@ async function begin(options: ExploreCommandOptions): Promise<{ store: ExploreSt
   }
   const { topology, faults, bail, shrink } = options;
   const request: ExploreRequest = {
-    ...{ ...parseRequest(options).stored, topology, faults, bail, shrink },
+    ...{ ...(await parseRequest(options)).stored, topology, faults, bail, shrink },
     ...{ ...USUAL, ...lengths, seed: options.seed ?? freshSeed(), startedAt: wallNow().toISOString() },
   };
   const subject = await subjectOf(request);

@@ -46,7 +46,7 @@ export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selectio
  * @throws UsageError for a bad scenario, EnvironmentError if no run could start.
  */
 export async function runCommand(names: readonly string[], options: RunCommandOptions): Promise<CommandResult> {
-  const request = parseRequest(options);
+  const request = await parseRequest(options);
   const { target, stack } = request;
   if (options.keep && options.reuseStacks)
     throw new UsageError('expected --keep without --reuse-stacks: which stack would be kept?');

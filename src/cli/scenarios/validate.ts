@@ -30,7 +30,7 @@ export type ValidateFlags = Omit<RunFlags, 'setup'> & { printCluster?: boolean }
 /** Checks what `run` would do with the same words. The options about its workers and its output change nothing here. */
 export async function validateAsRun(names: readonly string[], flags: ValidateFlags): Promise<CommandResult> {
   const { attach, printCluster, ...options } = flags;
-  const { stack, target } = parseRequest(options);
+  const { stack, target } = await parseRequest(options);
   if (target ?? attach)
     throw new UsageError('expected validate without a running cluster: it reads only files', {
       hint: 'To see what a run would do to your own cluster, add --dry-run to `run`.',

@@ -37,11 +37,11 @@ const storedSchema = z.looseObject({ names: z.array(z.string()), suites: z.strin
  */
 export async function matrixCommand(named: readonly string[], given: MatrixCommandOptions): Promise<CommandResult> {
   const { out, suites: list, all, tag, only, seed } = given;
-  const kept = { ...parseRequest(given).stored, all, tag, only, seed };
+  const kept = { ...(await parseRequest(given)).stored, all, tag, only, seed };
   const request =
     list === undefined ? await resumeRequest('matrix', out, storedSchema) : { ...kept, names: named, suites: list };
   const options = { ...given, ...request };
-  const { stack, execution } = parseRequest(options);
+  const { stack, execution } = await parseRequest(options);
   const suites = parseSuites(request.suites);
   const selection = {
     names: request.names,

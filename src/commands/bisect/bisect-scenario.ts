@@ -31,7 +31,7 @@ export async function bisectScenario(
   { signal, log, openView }: JobContext & Pick<JobListener<Job>, 'openView'>,
 ): Promise<{ bisection: Bisection; text: string; file: string }> {
   const out = join(chosen.out, 'bisect');
-  const stack = await resolveChoices(parseRequest(chosen).stack, { log });
+  const stack = await resolveChoices((await parseRequest(chosen)).stack, { log });
   const runs: Pick<JobOutcome, 'repeatedAfter'>[] = [];
   const run: RunCommit = async (commit) => {
     // From the checkout, not the clone: reports name the source, and the clone is removed at the end.

@@ -180,13 +180,13 @@ describe('several scenarios', () => {
 
   it('are all checked before anything is stored', async () => {
     const own = options();
-    await expect(beginSeries(['leader-kill', 'no-such'], own, parseRequest({}))).rejects.toThrow('no-such');
+    await expect(beginSeries(['leader-kill', 'no-such'], own, await parseRequest({}))).rejects.toThrow('no-such');
     expect(existsSync(join(own.out, 'leader-kill'))).toBe(false);
   });
 
   it('get one page, with a bar for each failure on each configuration', async () => {
     const own = options();
-    const { members } = await beginSeries(['leader-kill', 'switchover'], own, parseRequest({}));
+    const { members } = await beginSeries(['leader-kill', 'switchover'], own, await parseRequest({}));
     const outagesMs = [22_700, 33_000, 2500, 2500];
     for (const [index, { directory, checked }] of members.entries()) {
       for (const [place, cell] of checked.campaign.cells.entries())

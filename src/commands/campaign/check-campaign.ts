@@ -82,8 +82,9 @@ export interface CheckedCampaign {
 export async function checkCampaign(
   name: string | undefined,
   options: CampaignCommandOptions,
-  { target, stack, execution }: Request = parseRequest(options),
+  request?: Request,
 ): Promise<CheckedCampaign> {
+  const { target, stack, execution } = request ?? (await parseRequest(options));
   const { userStack } = options;
   if (options.runs === 0) throw new UsageError('expected --runs of at least 1, got 0', { code: 'RUNS' });
   const maxRegression =

@@ -33,7 +33,7 @@ const SET = ['postgresql.parameters.app.signer=walrus'];
 
 it.each([[[]], [['replication=async,sync']]])('resumes a campaign with secrets, and the matrix %j', async (matrix) => {
   const options = { out, json: false, matrix, set: SET };
-  const begun = await checkCampaign('switchover', options, parseRequest(options));
+  const begun = await checkCampaign('switchover', options, await parseRequest(options));
   const store = await begun.openStore();
   await store.write(analyse({ ...begun.campaign, state: 'interrupted' }));
   expect(readAll(out)).not.toContain('walrus');
@@ -42,7 +42,7 @@ it.each([[[]], [['replication=async,sync']]])('resumes a campaign with secrets, 
   forgetSecrets();
   const moved = { out, json: false, resume: join(out, 'moved') };
   renameSync(store.path, moved.resume);
-  const resume = () => checkCampaign(undefined, moved, parseRequest(moved));
+  const resume = async () => checkCampaign(undefined, moved, await parseRequest(moved));
   for (const { scenario } of (await resume()).cells) expect(scenario.stack.postgresql?.['app.signer']).toBe('walrus');
   rmSync(join(state, 'originals'), { recursive: true });
   await expect(resume()).rejects.toMatchObject({
@@ -50,7 +50,7 @@ it.each([[[]], [['replication=async,sync']]])('resumes a campaign with secrets, 
     message: expect.stringContaining('app.signer') as string,
   });
   const given = { ...moved, set: SET };
-  for (const { scenario } of (await checkCampaign('switchover', given, parseRequest(given))).cells)
+  for (const { scenario } of (await checkCampaign('switchover', given, await parseRequest(given))).cells)
     expect(scenario.stack.postgresql?.['app.signer']).toBe('walrus');
 });
 

@@ -39,7 +39,7 @@ export function runCampaign(options: CampaignOptions, executor: LocalExecutor): 
   let errors = 0;
   const onEnd = async (job: RoundJob, outcome: LocalOutcome) => {
     const { failure, result, events, directory, stack } = outcome;
-    const { differences } = executor.state;
+    const differences = executor.state?.differences;
     if (differences) campaign.differences = [...earlier, ...differences];
     if (signal.aborted) store.putAside(directory);
     signal.throwIfAborted();

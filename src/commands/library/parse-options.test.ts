@@ -9,7 +9,7 @@ import type { RunScenarioOptions } from './options.js';
 import { ALL_OPTIONS, parseMethodOptions, parseOptions } from './parse-options.js';
 import { runScenario } from './run-scenario.js';
 
-it('makes the request of the command line', () => {
+it('makes the request of the command line', async () => {
   const options = {
     stack: 'a.yaml',
     routes: ['vip', 'libpq'],
@@ -18,7 +18,7 @@ it('makes the request of the command line', () => {
     keep: true,
   };
   const flags = { ...options, routes: 'vip,libpq', data: ['a,b.sql'], extension: ['postgis', 'vector'] };
-  expect(parseOptions(options)).toEqual(parseRequest(flags));
+  expect(parseOptions(options)).toEqual(await parseRequest(flags));
   expect(parseOptions({ ssh: 'db1,db2', allowFaults: 'shop' }).target?.options).toBe(
     '--ssh db1,db2 --allow-faults shop',
   );

@@ -1,10 +1,8 @@
-import { nameTarget } from '../../targets/name-target.js';
+import { namesPlace, refuseIdleOptions } from '../../targets/place.js';
 import type { NamedTarget, TargetOptions } from '../../targets/shared/target.js';
 import type { Execution, PlaceOptions, SourceOptions, StackOptions } from './parts.js';
 import { partOf, TARGET } from './parts.js';
-import { addDeadRoutes } from './dead-routes.js';
 import { sortOptions } from './sort-options.js';
-import { rowsFor } from '../../targets/registry.js';
 
 /** The options of a command line, or those that a directory has stored. */
 export type RequestOptions = SourceOptions & TargetOptions & StackOptions & Execution;
@@ -21,8 +19,17 @@ export interface Request {
   stored: RequestOptions;
 }
 
-/** @throws UsageError as nameTarget */
-export function parseRequest(options: RequestOptions): Request {
+/** Loads the targets only if the options name a user's cluster. @throws UsageError as nameTarget */
+export async function parseRequest(options: RequestOptions): Promise<Request> {
+  if (!namesPlace(options)) {
+    refuseIdleOptions(options, 'break');
+    return sortOptions(options);
+  }
+  const [{ nameTarget }, { rowsFor }, { addDeadRoutes }] = await Promise.all([
+    import('../../targets/name-target.js'),
+    import('../../targets/registry.js'),
+    import('./dead-routes.js'),
+  ]);
   const target = nameTarget(partOf(TARGET, options), rowsFor(options));
   return sortOptions(options, target && addDeadRoutes(target, options));
 }

@@ -18,7 +18,7 @@ it('a series of 16183615 opens with all its rounds, and gives the same CSV with 
   const stored = readFileSync(csv, 'utf8');
   rmSync(csv);
 
-  const now = await writeSeries(await resumeSeries(join(out, SERIES), { out, json: false }, parseRequest({})));
+  const now = await writeSeries(await resumeSeries(join(out, SERIES), { out, json: false }, await parseRequest({})));
 
   const { verdict, campaigns } = readStoredCampaign(RELEASE, `series/${SERIES}/campaigns.json`) as SeriesResult;
   const kept = campaigns.map(({ directory, counts, cells }) => ({

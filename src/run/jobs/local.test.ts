@@ -66,7 +66,7 @@ describe('repeats', () => {
 
   it("repeats nothing on a kept stack or on the user's project", async () => {
     expect((await execute([usual], [busy], { keep: true })).runs).toBe(1);
-    expect((await execute([usual], [busy], {}, { find: () => ({}), close: () => undefined })).runs).toBe(1);
+    expect((await execute([usual], [busy], {}, { findFor: () => ({}), close: () => undefined })).runs).toBe(1);
   });
 });
 

@@ -11,9 +11,7 @@ import { inSharingOrder } from './order.js';
 import { isExcusedByMachine } from './repeats.js';
 import { hasData } from '../../scenario/file/data.js';
 import type { NamedTarget } from '../../targets/shared/target.js';
-import { proxiesOf } from '../../targets/shared/state.js';
-import { ProxyRoom } from '../state/proxy-room.js';
-import { StateLog } from '../state/log.js';
+import type { StateLog } from '../state/log.js';
 import type { ServiceConsent } from '../../scenario/file/commands.js';
 import { hasTag } from '../../verdict/checks/index.js';
 
@@ -41,8 +39,7 @@ export interface LocalOutcome extends JobOutcome, RunOutcome {
 export class LocalExecutor implements Executor {
   readonly userStack: Executor['userStack'];
   readonly findProject: Executor['findProject'];
-  readonly state: StateLog;
-  private readonly proxyRoom = new ProxyRoom();
+  readonly state: StateLog | undefined;
   private stackGroup: Job['stackGroup'];
 
   constructor(
@@ -53,7 +50,7 @@ export class LocalExecutor implements Executor {
   ) {
     this.userStack = context.project?.stack;
     this.findProject = context.project?.find;
-    this.state = new StateLog(context.log);
+    this.state = context.project?.state;
   }
 
   async runAll<J extends Job>(jobs: readonly J[], { openView, onEnd }: JobListener<J, LocalOutcome>): Promise<void> {
@@ -100,10 +97,7 @@ export class LocalExecutor implements Executor {
   ): Promise<LocalOutcome> {
     const { engine, images, signal } = this.context;
     signal.throwIfAborted();
-    const earlier = this.state.findCutOff();
-    if (earlier) throw earlier;
-    const project = await this.context.project?.find();
-    if (project) this.proxyRoom.require(await proxiesOf(project), job);
+    const project = await this.context.project?.findFor(job);
     const stacks = this.sharesStacks ? this.stacks : undefined;
     // A new stack would have to load it again.
     const keepsData = hasData(job.scenario.stack);
@@ -124,7 +118,7 @@ export class LocalExecutor implements Executor {
       // The stack of `up` is only given back by this, so that other processes get their turn.
       if (attach || !servesNextRun(job, outcome)) await stacks?.replace();
       // A run that passes must not end with exit code 0 while clients are cut off.
-      const cutOff = outcome.result.verdict === 'fail' ? null : this.state.findCutOff();
+      const cutOff = outcome.result.verdict === 'fail' ? null : (this.state?.findCutOff() ?? null);
       return { ...outcome, failure: outcome.failure ?? cutOff, stack: this.stacks.number };
     } finally {
       view?.close();

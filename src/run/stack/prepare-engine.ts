@@ -4,7 +4,8 @@ import { sweepServices } from '../../infra/docker/services.js';
 import type { StackImages } from '../../infra/images/images.js';
 import { loadRestorer, sweepKilledRuns } from './killed-runs.js';
 import { provideImages, type ImageNeeds } from '../../infra/setup/stack-images.js';
-import type { OpenProject, NamedTarget, OpenContext } from '../../targets/shared/target.js';
+import type { NamedTarget, OpenContext } from '../../targets/shared/target.js';
+import type { GuardedProject } from '../state/guard.js';
 
 /** What the runs of one command share. */
 export interface ReadyEngine {
@@ -12,7 +13,7 @@ export interface ReadyEngine {
   engine?: Engine | undefined;
   images?: StackImages | undefined;
   /** The user's own cluster; to be closed. */
-  project: OpenProject | null;
+  project: GuardedProject | null;
 }
 
 /**
@@ -41,7 +42,8 @@ export async function prepareEngine(
     lines.forEach(log);
     return lines.length > 0;
   };
-  const project = await target.open({ log, signal, restore, prepareEngine: provide });
+  const { guardProject } = await import('../state/guard.js');
+  const project = guardProject(await target.open({ log, signal, restore, prepareEngine: provide }), log);
   return { engine: project.engine, images: project.images, project };
 }
 

@@ -7,7 +7,6 @@ import { bringUp, removeStack, type Stack, type StackOptions } from '../../targe
 import type { Cluster } from '../../cluster/components/cluster.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import { orphansOnEngine } from '../../targets/stack/orphans.js';
-import { useProject } from '../../targets/shared/use-project.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import { awaitFailedStart } from './watch-start.js';
 
@@ -45,7 +44,10 @@ export async function startStack(
 ): Promise<RunningStack> {
   const { keep, project } = options;
   const toolsImage = options.images?.names.tools;
-  if (project) return useProject({ ...options, engine: options.engine, project, toolsImage }, cleanup, removed);
+  if (project) {
+    const { useProject } = await import('../../targets/shared/use-project.js');
+    return useProject({ ...options, engine: options.engine, project, toolsImage }, cleanup, removed);
+  }
   const engine = requireDocker(options.engine, 'a stack of our own');
   const images = requireDocker(options.images, 'a stack of our own');
   const runId = runLabelOf(newRunOwner(keep));
