@@ -1,8 +1,6 @@
 import { join } from 'node:path';
 import { locatePackage } from '../../core/paths.js';
 import { shownPath } from '../../core/shown-path.js';
-import type { HistoryEvent } from '../../history/events.js';
-import type { JobOutcome } from '../../run/jobs/job.js';
 import { toLines, type Screen } from '../../verdict/report/document/terminal.js';
 import { isCore } from '../../verdict/report/run-index/core-tag.js';
 import { listServiceChecklists } from '../../verdict/report/service-checklist.js';
@@ -13,18 +11,10 @@ import {
   type ListedRun,
 } from '../../verdict/report/several-runs.js';
 import { identifyRemark, listSharedRemarks } from '../../verdict/report/several-runs.js';
-import { renderBriefSummary, renderSummary, type SummaryOptions } from '../../verdict/report/summary.js';
+import { formatRun, type Done } from './print-run.js';
 import { formatPromiseTable } from './promise-table.js';
 
-/** A run that has ended. */
-export interface Done extends JobOutcome {
-  /** What its result is drawn from. Absent for a pass on another machine. */
-  shown?: { events: readonly HistoryEvent[]; options: SummaryOptions } | undefined;
-  /** How to reach or start its cluster. */
-  access: string;
-}
-
-interface PrintOptions extends Screen {
+export interface PrintOptions extends Screen {
   out: string;
   verbose?: boolean | undefined;
   /** How many of the selected scenarios were never run. */
@@ -41,12 +31,9 @@ export function formatRuns(done: readonly Done[], { out, verbose, unrun, ...scre
   }));
   const shared = verbose ? [] : listSharedRemarks(runs);
   const keys = new Set(shared.map(({ remark }) => identifyRemark(remark)));
-  const render = verbose ? renderSummary : renderBriefSummary;
-  const summaries = runs.flatMap(({ result, shown, access, isPrinted }) =>
-    shown && isPrinted
-      ? render(result, shown.events, { ...shown.options, isShared: (one) => keys.has(identifyRemark(one)) }) + access
-      : [],
-  );
+  const summaries = runs
+    .filter(({ isPrinted }) => isPrinted)
+    .flatMap((run) => formatRun(run, verbose, (one) => keys.has(identifyRemark(one))) ?? []);
   if (runs.length < 2) return summaries[0] ?? formatRunLines(runs, screen);
   return [
     ...summaries,

@@ -8,7 +8,7 @@ import { drawSeries } from '../../verdict/report/trend/section.js';
 import { holdsCampaign } from '../../run/output/find-campaigns.js';
 import { findRuns, isRun } from '../../run/output/find-runs.js';
 import { unlinkRemovedRounds } from '../../run/output/links.js';
-import { writeIndex } from '../../run/output/reports.js';
+import { writeIndex } from '../../run/output/write-index.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { rejudgeCommand } from './replay.js';

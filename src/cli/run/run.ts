@@ -21,7 +21,8 @@ import { interruptible } from '../interrupt.js';
 import { exitCodeOf } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log, logWhatFilesSay, progressOf } from './run-progress.js';
-import type { Done } from './print-runs.js';
+import type { Done } from './print-run.js';
+import type { PrintOptions } from './print-runs.js';
 import { terminalWidth, useColor } from './screen.js';
 import { summaryOptions } from './summary-options.js';
 import { findReport } from '../../run/output/directory.js';
@@ -73,16 +74,25 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   }));
   const { out, verbose } = options;
   const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
-  // Loaded here, so that the stack begins to come up sooner.
-  const { formatRuns } = await import('./print-runs.js');
-  const summary = () =>
-    formatRuns(done, { ...screen, out, verbose, unrun: Math.max(0, selection.selected.length - done.length) });
+  const unrun = Math.max(0, selection.selected.length - done.length);
+  const summary = await loadSummary(done, { ...screen, out, verbose, unrun });
   // A list where several were asked for, however many of them ran.
   const document = selected.length === 1 ? results[0] : results;
   const ending = endWith({ exitCode: exitCodeOf(done), failure: failure ?? null, document, summary }, options.json);
   if (!options.events) return ending;
   process.stderr.write(ending.stdout);
   return { ...ending, stdout: '' };
+}
+
+/** The reports are loaded only now, so that the stack begins to come up sooner. */
+async function loadSummary(done: readonly Done[], options: PrintOptions): Promise<() => string> {
+  const [first] = done;
+  if (done.length === 1 && first?.shown) {
+    const { formatRun } = await import('./print-run.js');
+    return () => formatRun(first, options.verbose) ?? '';
+  }
+  const { formatRuns } = await import('./print-runs.js');
+  return () => formatRuns(done, options);
 }
 
 /** Adds the outcomes to `done` one by one, and narrows `selection` to what applies. */

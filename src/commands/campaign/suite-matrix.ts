@@ -9,7 +9,7 @@ import { suiteMatrix, type SuiteMatrix, type SuiteRuns } from '../../verdict/rep
 import { conclusiveRuns, foundRun } from '../../run/output/find-runs.js';
 import type { Job, JobContext, JobListener, JobOutcome } from '../../run/jobs/job.js';
 import { refuseForeignIndex, writeIndexFiles } from '../../run/output/index-files.js';
-import { writeIndex } from '../../run/output/reports.js';
+import { writeIndex } from '../../run/output/write-index.js';
 import { withExecutor, type ExecutorRequest } from './executor.js';
 
 export interface MatrixOptions extends ExecutorRequest {

@@ -10,7 +10,7 @@ export async function provideReleases(packages: Packages, log: (line: string) =>
   });
   if (!engine) return;
   // Loaded here, since `audit --static` builds nothing.
-  const { fetchReleases } = await import('../../infra/setup/stack-images.js');
+  const { fetchReleases } = await import('../../infra/setup/release-images.js');
   await fetchReleases(engine, packages, { log }).catch((error: unknown) => {
     log(`The test cluster gets another version: ${messageOf(error)}`);
     throw error;

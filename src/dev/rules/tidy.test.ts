@@ -120,6 +120,21 @@ function listLoaded(files: readonly SourceFile[], entries: readonly string[]): s
   return [...loaded];
 }
 
+/** The command line, and each file that `run leader-kill` loads on demand. */
+const PLAIN_RUN = [
+  'cli/main',
+  'commands/request/mask-options',
+  'cli/run/run',
+  'run/stack/image-needs',
+  'run/jobs/local',
+  'verdict/judge/judge',
+  'run/output/reports',
+  'cli/run/print-run',
+];
+const FOR_USERS_CLUSTERS = /^(targets\/(ssh|kube|compose|containers|shared|find)|deployment|rules|audit)\//;
+/** The command line needs these to define its options. What they import counts. */
+const OPTION_PARSERS = ['deployment/fix', 'deployment/input/parse-facts'];
+
 /** Where a fault's name may be asked for: its own files. */
 const FAULT_FILES = /^scenario\/faults\/(kinds|inject)\//;
 
@@ -177,6 +192,11 @@ describe('src/', () => {
     const harness = ['index', 'vitest', 'run/run', 'commands/campaign/run-campaign'];
     expect(harness.filter((path) => !sources.some((file) => file.path === `${path}.ts`))).toEqual([]);
     expect(listLoaded(sources, harness).filter((path) => path.startsWith('audit/'))).toEqual([]);
+  });
+  it("loads nothing for a user's own cluster or files in a plain run", () => {
+    expect(PLAIN_RUN.filter((path) => !sources.some((file) => file.path === `${path}.ts`))).toEqual([]);
+    const loaded = listLoaded(sources, PLAIN_RUN).filter((path) => !OPTION_PARSERS.includes(path));
+    expect(loaded.filter((path) => FOR_USERS_CLUSTERS.test(path))).toEqual([]);
   });
   it('loads the code of a run only when the library starts one', () => {
     const loaded = listLoaded(sources, ['index', 'vitest']);

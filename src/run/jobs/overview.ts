@@ -12,7 +12,7 @@ export async function writeOverview(
   if (junit !== undefined) await (await import('../output/reports.js')).writeJUnit(junit, outcomes);
   if (indexIn === undefined || outcomes.length === 0) return;
   const [{ writeIndex }, { foundRun }] = await Promise.all([
-    import('../output/reports.js'),
+    import('../output/write-index.js'),
     import('../output/find-runs.js'),
   ]);
   const runs = outcomes.map(({ result, directory }) => foundRun(result, directory, indexIn));

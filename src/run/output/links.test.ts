@@ -5,7 +5,8 @@ import { writeTree } from '../../deployment/sources/testing/write-tree.js';
 import { exampleRun } from '../../verdict/report/testing/example.js';
 import { makeRunDirectory } from './directory.js';
 import { foundRun } from './find-runs.js';
-import { writeIndex, writeReports } from './reports.js';
+import { writeReports } from './reports.js';
+import { writeIndex } from './write-index.js';
 
 const { result, events } = exampleRun();
 

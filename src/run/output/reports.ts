@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { stampVersion } from '../../core/harness-version.js';
-import { locatePackage, packageVersion } from '../../core/paths.js';
+import { locatePackage } from '../../core/paths.js';
 import { shownPath } from '../../core/shown-path.js';
 import { writeWhole, orRefuse, write } from '../../core/output.js';
 import type { HistoryEvent } from '../../history/events.js';
@@ -11,14 +10,8 @@ import { renderJson } from '../../verdict/report/json.js';
 import { renderJUnit } from '../../verdict/report/junit.js';
 import type { ResultContext } from '../../verdict/report/result/context.js';
 import { renderHtml, renderMarkdown } from '../../verdict/report/run-document.js';
-import { toHtml } from '../../verdict/report/document/html.js';
-import { toMarkdown } from '../../verdict/report/document/markdown.js';
-import { indexPage } from '../../verdict/report/run-index/page.js';
-import type { Found } from '../../verdict/report/run-index/run-index.js';
 import { findReport, type RunDirectory } from './directory.js';
 import { findRound } from './find-round.js';
-import { writeIndexFiles } from './index-files.js';
-import { linkToIndex } from './links.js';
 import { commandsOf } from './reproduce.js';
 
 /**
@@ -68,17 +61,6 @@ export async function describeContext(result: RunResult, directory: string): Pro
   const commands = await commandsOf(result, join(directory, 'scenario.yaml'));
   const report = findReport(directory);
   return { ...commands, report: report && shownPath(report), packageFolder: locatePackage() };
-}
-
-/**
- * Writes `index.html` and `index.md` of many runs. Their paths are relative to that folder.
- * @throws as writeIndexFiles
- */
-export async function writeIndex(folder: string, found: readonly Found[]): Promise<void> {
-  const results = found.flatMap((one) => ('result' in one ? one.result : []));
-  const page = indexPage(found, stampVersion(packageVersion(), results));
-  await writeIndexFiles(folder, { html: toHtml(page), markdown: toMarkdown(page) });
-  for (const one of found) if ('hasReport' in one && one.hasReport) await linkToIndex(folder, one.path);
 }
 
 /** The files that the HTML report can link to. */

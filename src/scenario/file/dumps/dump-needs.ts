@@ -22,7 +22,7 @@ import type { WrittenPassThrough } from '../../../cluster/topology/pass-through-
 import { extensionProblem } from '../../../cluster/topology/versions.js';
 import { dataIssues } from '../data-files.js';
 import type { DataKeys } from '../data.js';
-import { scanDump, type DumpScan, type Need } from './scan-dump.js';
+import type { DumpScan, Need } from './scan-dump.js';
 
 type Stack = DataKeys & WrittenPackages & WrittenPassThrough;
 
@@ -66,7 +66,7 @@ export async function withDumpNeeds<T extends Stack>(stack: T, checksVersions = 
 /** Reads the files of `data`. Those that are not there are left to `dataIssues`. @throws as scanDump */
 export async function dumpNeedsOf(stack: Stack): Promise<DumpNeeds> {
   const files = dataIssues(stack).length > 0 ? [] : (stack.data || []).filter((source) => parseSize(source) === null);
-  const scans = await Promise.all(files.map(scanDump));
+  const scans = await Promise.all(files.map(async (file) => (await import('./scan-dump.js')).scanDump(file)));
   const isOwn = ({ unlessDefined = '' }: Need): boolean => scans.some(({ defines }) => defines.has(unlessDefined));
   // A package that the table does not know may bring any extension.
   const isNamed = ({ kind, name }: Need): boolean =>
