@@ -155,7 +155,7 @@ describe('each fault', () => {
 
   // These wait for answers of Patroni: see operation.test.ts, and the scenarios with the tag upgrade.
   const waiting = ['operation', 'minor-upgrade', 'major-upgrade', 'blue-green-upgrade'];
-  // These need a kernel or an etcd: see scenarios/tests/disks.test.ts, and the scenarios with the tag disk.
+  // These need a kernel or an etcd: see subjects/faults/disks.test.ts, and the scenarios with the tag disk.
   waiting.push('disk-stall', 'disk-slow', 'power-loss', 'etcd-quota');
   // It takes effect after its step: see commit-answer-lost.test.ts.
   waiting.push('commit-answer-lost');
