@@ -18,6 +18,8 @@ jobs:
           node-version: 26
           cache: npm
       - run: npm ci
+      - run: npm run typecheck
+      - run: npm run lint
       - run: npm run test:unit
 
   test:

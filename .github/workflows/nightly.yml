@@ -18,7 +18,9 @@ jobs:
           node-version: 26
           cache: npm
       - run: npm ci
-      - run: npm run test:catalogue -- --shard ${{ matrix.part }}/3
+      - run: npm run setup && npx vitest run release/alone/catalogue
+        env:
+          PATRONI_CHAOS_SHARD: ${{ matrix.part }}/3
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -45,7 +47,8 @@ jobs:
       - run: npm ci
       # The lab takes Kubernetes from conda-forge.
       - run: echo "$CONDA/condabin" >> "$GITHUB_PATH"
-      - run: npm run test:all -- --shard ${{ matrix.part }}/4
+      # The job above runs that catalogue.
+      - run: npm run setup && npx vitest run --exclude '**/release/alone/catalogue.test.ts' --shard ${{ matrix.part }}/4
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -7,12 +7,9 @@ import { DEFAULT_TOPOLOGY, type Scenario } from '../../../src/scenario/file/sche
 import { selectScenarios } from '../../../src/scenario/file/select.js';
 import { topologyOf } from '../../../src/cluster/topology/topology.js';
 import { PLANTED } from './planted.js';
-import type { SUITE } from './suite.js';
+import { ofShard } from './shard.js';
 
-/** It follows the core faults in `npm test`, and shows that the suite can fail. */
-const QUICK_PLANTED = 'planted/frozen-patroni';
-
-/** Seconds by scenario, as of the last `npm run table`. */
+/** Seconds by scenario, as of the last `npm run tool -- table`. */
 const MEASURED_S = JSON.parse(readFileSync(new URL('durations.json', import.meta.url), 'utf8')) as Record<
   string,
   number
@@ -20,20 +17,19 @@ const MEASURED_S = JSON.parse(readFileSync(new URL('durations.json', import.meta
 const USUAL_S = 40;
 
 /**
- * The scenarios of a test command, or those that `only` and `tag` choose as they do for `run`. The longest come first,
- * so that stacks and shards end at about the same time.
+ * The built-in scenarios of one half of the catalogue, with the planted ones. PATRONI_CHAOS_ONLY and PATRONI_CHAOS_TAG
+ * choose among them as the options of `run` do. The longest come first, so that stacks and shards end at about the same
+ * time.
  */
-export async function scenariosOf(suite: typeof SUITE, only?: string, tag?: string): Promise<string[]> {
-  if ((only ?? tag) !== undefined) return longestFirst(await selectScenarios({ names: [], all: true, only, tag }));
-  if (suite === 'quick') return [...(await selectScenarios({ names: [], all: false, tag: 'core' })), QUICK_PLANTED];
-  if (suite === 'audit') return [];
-  const names = await selectScenarios({ names: [], all: true });
-  const all = longestFirst([...names, ...PLANTED.map(({ name }) => name)]);
-  if (suite === 'all') return all;
+export async function listCatalogue(half: 'default topology' | 'other topologies'): Promise<string[]> {
+  const { PATRONI_CHAOS_ONLY: only, PATRONI_CHAOS_TAG: tag } = process.env;
+  const selected = await selectScenarios({ names: [], all: true, only, tag });
+  const planted = (only ?? tag) === undefined ? PLANTED.map(({ name }) => name) : [];
+  const all = longestFirst([...selected, ...planted]);
   const loaded = await Promise.all(all.map(scenarioNamed));
   const topologies = await Promise.all(loaded.map((scenario) => topologyOf(scenario.stack)));
   const ofDefault = all.filter((_name, index) => topologies[index]?.name === DEFAULT_TOPOLOGY);
-  return suite === 'groups' ? all.filter((name) => !ofDefault.includes(name)) : ofDefault;
+  return ofShard(half === 'default topology' ? ofDefault : all.filter((name) => !ofDefault.includes(name)));
 }
 
 const loadedByName = new Map<string, Scenario>();

@@ -1,25 +1,27 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { program } from '../../../src/cli/program.js';
 import { progressLine } from '../../../src/cli/progress.js';
-import { scenariosOf } from './catalogue.js';
-import { FILES_BY_SUITE, ofShard } from './suite.js';
-import { GROUPS, selectGroups } from './groups.js';
-import { rewordPlanted } from './planted.js';
+import { selectScenarios } from '../../../src/scenario/file/select.js';
+import { listCatalogue } from './catalogue.js';
+import { PLANTED, rewordPlanted } from './planted.js';
+import { ofShard } from './shard.js';
+
+const TESTS = join(import.meta.dirname, '..');
+const findFiles = (...patterns: string[]) => globSync(patterns, { cwd: TESTS });
 
 it('gives each item to one shard', () => {
   expect(['1/3', '2/3', '3/3'].map((shard) => ofShard([1, 2, 3, 4], shard))).toEqual([[1, 4], [2], [3]]);
   expect(() => ofShard([1], 'one')).toThrow('expected a shard');
 });
 
-it('runs the default topology in test:catalogue, and the others in test:groups', { timeout: 60_000 }, async () => {
-  const catalogue = await scenariosOf('catalogue');
-  expect(catalogue).toEqual(expect.arrayContaining(await scenariosOf('quick')));
-  expect(await scenariosOf('release')).toEqual(catalogue);
-  expect(catalogue).not.toContain('consul-leader-kill');
-  const others = await scenariosOf('groups');
+it('has each scenario in one half of the catalogue', { timeout: 60_000 }, async () => {
+  const [ofDefault, others] = [await listCatalogue('default topology'), await listCatalogue('other topologies')];
+  expect(ofDefault).toEqual(expect.arrayContaining(await selectScenarios({ names: [], all: false, tag: 'core' })));
   expect(others).toContain('consul-leader-kill');
-  expect([...catalogue, ...others].toSorted()).toEqual((await scenariosOf('all')).toSorted());
+  const all = [...(await selectScenarios({ names: [], all: true })), ...PLANTED.map(({ name }) => name)];
+  expect([...ofDefault, ...others].toSorted()).toEqual(all.toSorted());
 });
 
 it.each([
@@ -33,35 +35,19 @@ it.each([
   expect(rewordPlanted(line)).toBe(`[5/5] ${name}: ${shown}, writes down 7.1 s`);
 });
 
-it('has each file of real tests either in test:release or in one group', () => {
-  const files = readdirSync(new URL('.', import.meta.url)).filter((name) => name.endsWith('.test.ts'));
-  const listed = ['suite', ...FILES_BY_SUITE.release, ...Object.values(GROUPS).flatMap((group) => group.files)];
-  expect(listed.map((name) => `${name}.test.ts`).toSorted()).toEqual(files.toSorted());
+it('has no test file outside the folders that vitest reads', () => {
+  const read = findFiles('{quick,ordinary,support}/*.test.ts', '{audit,release,subjects}/**/*.test.ts');
+  expect(findFiles('**/*.test.ts').filter((file) => !read.includes(file))).toEqual([]);
 });
 
-it('names only code that exists in the groups', () => {
-  const paths = Object.values(GROUPS).flatMap(({ code }) => code);
-  expect(paths.filter((path) => !existsSync(new URL(`../../${path}`, import.meta.url)))).toEqual([]);
-});
-
-it.each([
-  ['src/audit/game-day/drill.ts', ['audits', 'drills']],
-  ['scenarios/tests/swarm.test.ts', ['campaigns']],
-  ['src/audit/audit.test.ts', []],
-  ['README.md', []],
-])('selects for a change of %s the groups %j', (path, groups) => {
-  expect(selectGroups([path])).toEqual(groups);
+it('gives each file of real tests its own name, which is its scope', () => {
+  const names = findFiles('{quick,audit,release,subjects}/**/*.test.ts').map((file) => basename(file));
+  expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
 });
 
 it('starts every command in test:release', () => {
-  const files = [
-    ...FILES_BY_SUITE.release.map((name) => `${name}.test.ts`),
-    'catalogue.test.ts',
-    'support/cli.ts',
-    'support/lab.ts',
-    'support/audit.ts',
-  ];
-  const text = files.map((file) => readFileSync(new URL(file, import.meta.url), 'utf8')).join('');
+  const files = findFiles('{audit,release}/**/*.test.ts', 'support/{cli,lab,audit}.ts');
+  const text = files.map((file) => readFileSync(join(TESTS, file), 'utf8')).join('');
   const commands = program(() => undefined).commands.map((command) => command.name());
   expect(commands.filter((name) => !new RegExp(`[[(]\\s*'${name}'`).test(text))).toEqual([]);
 });

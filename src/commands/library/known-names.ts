@@ -1,4 +1,4 @@
-// Written by `npm run schema`.
+// Written by `npm run tool -- schema`.
 
 export type ScenarioName =
   | 'all-replicas-lost'

@@ -12,8 +12,7 @@ const root = packageRoot();
 /** What the compiler says of these files in a project that has the package: a line for each mistake. */
 function mistakesIn(examples: readonly Example[]): Promise<string[]> {
   // `npm test` has a fresh build, whose declarations spare the compiler all the source behind them.
-  const locate = (name: string) =>
-    join(root, process.env['PATRONI_CHAOS_SUITE'] === 'quick' ? `dist/${name}.d.ts` : `src/${name}.ts`);
+  const locate = (name: string) => join(root, process.env['MODE'] === 'quick' ? `dist/${name}.d.ts` : `src/${name}.ts`);
   const paths = { 'patroni-chaos': [locate('index')], 'patroni-chaos/vitest': [locate('vitest')] };
   const settings = {
     extends: join(root, 'tsconfig.json'),

@@ -21,7 +21,7 @@ import { markdownTable } from '../tables/readme-sections.js';
 
 /**
  * How many workers a queue can serve: takes and delivers rounds as fast as it goes, without running any, and collects
- * the results. From these speeds it simulates campaigns with up to 1,000 workers. Usage: `npm run queue-load`. The
+ * the results. From these speeds it simulates campaigns with up to 1,000 workers. Usage: `npm run tool -- queue-load`. The
  * clients and the server share this machine, so a server of its own carries more.
  */
 const CLIENTS = [1, 4, 16];

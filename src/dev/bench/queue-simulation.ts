@@ -1,6 +1,6 @@
 import { seededRandom } from '../../core/random.js';
 
-/** What the two parts can do that all workers of a campaign share; measured by `npm run queue-load`. */
+/** What the two parts can do that all workers of a campaign share; measured by `npm run tool -- queue-load`. */
 interface Capacities {
   /** Statements that the database of the queue answers in a second, with the archives of the results. */
   statementsPerSecond: number;

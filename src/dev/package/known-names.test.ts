@@ -4,7 +4,7 @@ import { findFurtherPath } from '../../cluster/components/patroni/further-settin
 import { isMatrixName } from '../../commands/request/matrix-option.js';
 import { formatKnownNames, KNOWN_NAMES_FILE, listSettingKeys } from './known-names.js';
 
-it('the types know every scenario and setting: npm run schema', () => {
+it('the types know every scenario and setting: npm run tool -- schema', () => {
   expect(readFileSync(KNOWN_NAMES_FILE, 'utf8')).toBe(formatKnownNames());
 });
 

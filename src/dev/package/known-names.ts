@@ -26,7 +26,7 @@ export function formatKnownNames(): string {
       .map((name) => `\n  | '${name}'`)
       .join('');
   return [
-    '// Written by `npm run schema`.\n',
+    '// Written by `npm run tool -- schema`.\n',
     `export type ScenarioName =${union(scenarios)};\n`,
     `export type SettingKey =${union(listSettingKeys())}\n  | \`postgresql.parameters.\${string}\`;\n`,
   ].join('\n');

@@ -79,7 +79,7 @@ const FOR_EXAMPLE = [
 const isExample = (finding: string) => FOR_EXAMPLE.some((name) => finding.endsWith(`: ${name}`));
 const withoutFences = (text: string) => text.replace(/^( *)```[\s\S]*?^\1```$/gm, '');
 
-it('the generated sections are fresh: npm run table', () => {
+it('the generated sections are fresh: npm run tool -- table', () => {
   const unformatted = (text: string) =>
     text
       .replace(/-{3,}|\\/g, '')

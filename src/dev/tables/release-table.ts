@@ -11,7 +11,7 @@ const PAGE = 'docs/reference/releases.md';
 /**
  * Writes the table of docs/reference/releases.md: the verdict of each scenario on each Debian release but the default, from
  * the runs of `patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one scenario or
- * one release can be run by itself. Usage: `npm run releases`.
+ * one release can be run by itself. Usage: `npm run tool -- releases`.
  */
 const OUT = process.argv[2] ?? join('reports', 'matrix');
 

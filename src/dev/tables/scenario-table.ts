@@ -19,7 +19,7 @@ import { scenarioLink } from './scenario-link.js';
 /**
  * Writes the tables of scenarios in docs/reference/results.md, and all derived sections. A scenario without a run keeps its row,
  * or gets one with what its file expects. Also writes durations.json, by which the suite distributes scenarios.
- * Usage: `npm run table -- DIR`.
+ * Usage: `npm run tool -- table DIR`.
  */
 const out = process.argv[2] ?? 'reports/ci/catalogue';
 const DURATIONS = join(scenariosDirectory(), 'tests', 'support', 'durations.json');

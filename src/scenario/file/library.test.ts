@@ -46,7 +46,7 @@ it.each(ofTheCatalogue)('$scenario.name says in at most two sentences and 30 wor
 });
 
 describe('scenarios/schema.json', () => {
-  it('is fresh: npm run schema', () => {
+  it('is fresh: npm run tool -- schema', () => {
     expect(readFileSync(jsonSchemaFile(), 'utf8')).toBe(scenarioJsonSchema());
   });
 

@@ -4,7 +4,7 @@ import { REPORTS, startCli } from '../../support/cli.js';
 import { orphans } from '../../support/engine.js';
 import { TESTS_SCOPE } from '../../support/with-scope.js';
 
-// Runs after all other tests and with none in parallel (vitest.config.ts). So its measurements count, and leftovers are
+// Runs after the files that share the machine, and with none in parallel. So its measurements count, and leftovers are
 // those of the other tests.
 
 it('nothing of ours is left of all that was run, killed and interrupted', async () => {

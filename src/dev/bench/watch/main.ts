@@ -15,8 +15,8 @@ import { COMPARED, compare, MOMENTS, reportOf, summaryOf, type Comparison } from
 import { SOURCES, startWatcher, storedIn, type Watcher } from './watchers.js';
 
 /**
- * Runs failovers with a `watch` beside them that knows only URLs, and compares what both measured. Usage: `npm run
- * watch-check` for 20 failovers, `npm run watch-check -- --runs 5` for 5 more, `--runs 0` for only the tables.
+ * Runs failovers with a `watch` beside them that knows only URLs, and compares what both measured.
+ * Usage: `npm run tool -- watch-check` for 20 failovers. Add `--runs 5` for 5 more, or `--runs 0` for only the tables.
  */
 const MIX = ['leader-kill', 'leader-stop', 'switchover', 'leader-network-loss', 'patroni-freeze'];
 /**

@@ -1,4 +1,4 @@
-// Measures the frameworks of docs/guides/application.md: npm run frameworks [-- FAILURE...]
+// Measures the frameworks of docs/guides/application.md: npm run tool -- frameworks [FAILURE...]
 // It goes on where it has stopped. Remove reports/frameworks to begin anew.
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -14,7 +14,7 @@ import { drawTimingsChart, tabulateTimings, TIMINGS_CHART, TIMINGS_PAGE } from '
 
 /**
  * Runs the campaigns of docs/reference/timings.md, and writes that page. It goes on where it was stopped; remove reports/timings
- * to measure anew. Usage: `npm run timings`, or `npm run timings -- --jobs 2` for two stacks at a time.
+ * to measure anew. Usage: `npm run tool -- timings`. Add `--jobs 2` for two stacks at a time.
  */
 const { values, positionals: wanted } = parseArgs({
   allowPositionals: true,

@@ -24,8 +24,8 @@ const PAGE = 'scenarios/track-record/README.md';
 
 /**
  * Runs the scenarios of scenarios/track-record on the release that has the bug and on one that has not, and
- * writes its README.md. Usage: `npm run track-record -- --anew` for the whole record, `npm run track-record
- * -- reinit-stopped --runs 3` for three more runs of one bug, `npm run track-record -- --table` for only the table.
+ * writes its README.md. Usage: `npm run tool -- track-record`, with `--anew` for the whole record,
+ * `reinit-stopped --runs 3` for three more runs of one bug, or `--table` for only the table.
  */
 const OUT = join('reports', 'track-record');
 const RESULTS = join(scenariosDirectory(), 'track-record', 'results.json');

@@ -6,7 +6,7 @@ import { outcomeOf } from '../../../../../src/verdict/explain/bug-outcome.js';
 import type { RunResult } from '../../../../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from '../../../support/cli.js';
 import { skipIfImpossible } from '../../../support/platform.js';
-import { ofShard } from '../../../support/suite.js';
+import { ofShard } from '../../../support/shard.js';
 import { loadScenarios } from '../../../../../src/scenario/file/find.js';
 import { tellRun } from '../../../../../src/verdict/judge/testing/tell-run.js';
 

@@ -42,3 +42,13 @@ export const scenarioTable: Reporter = {
     else if (rows.length > 0) process.stdout.write(formatScenarioTable(rows));
   },
 };
+
+/** Vitest's own summary only counts the skipped tests. */
+export const skipReasons: Reporter = {
+  onTestRunEnd(modules) {
+    for (const test of modules.flatMap(({ children }) => [...children.allTests('skipped')])) {
+      const result = test.result();
+      if (result.state === 'skipped' && result.note) process.stdout.write(`skipped: ${test.name}: ${result.note}\n`);
+    }
+  },
+};

@@ -1,0 +1,4 @@
+import { listCatalogue } from '../../../support/catalogue.js';
+import { describeCatalogue } from '../../../support/run-scenarios.js';
+
+describeCatalogue(await listCatalogue('other topologies'));
