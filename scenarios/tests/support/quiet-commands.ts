@@ -1,19 +1,20 @@
-import { beforeEach, vi } from 'vitest';
+import { aroundEach, beforeEach, vi } from 'vitest';
 import { SIGNALS } from '../../../src/cli/interrupt.js';
 import { forgetSecrets } from '../../../src/core/secrets/mask.js';
 
 // The secrets of one test must not be hidden in the next.
 beforeEach(forgetSecrets);
 
-// A command that a unit test calls prints its progress. That is shown only if the test fails.
-beforeEach(({ onTestFailed }) => {
+// A command or a fixture that a unit test uses prints its progress. That is shown only if the test fails.
+aroundEach(async (runTest, { task }) => {
   const printed: string[] = [];
   const write = vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
     printed.push(String(text));
     return true;
   });
-  onTestFailed(() => void process.stdout.write(printed.join('')));
-  return () => write.mockRestore();
+  await runTest();
+  write.mockRestore();
+  if (task.result?.state === 'fail' && !task.fails) process.stdout.write(printed.join(''));
 });
 
 // It also keeps its signal handlers, which would answer the SIGTERM with which vitest ends its worker.
