@@ -88,6 +88,7 @@ it.for([...RUNS.keys()])('%s without an observer makes no other claim', { timeou
   await fc.assert(property, {
     seed: 1,
     numRuns: 30,
+    plugins: [fc.ignoreEqualValues()],
     examples: observers.map((one): [typeof one, string] => [one, 'all']),
   });
 });
