@@ -9,7 +9,6 @@ const TOOLS: Record<string, () => Promise<unknown>> = {
   table: () => import('./tables/scenario-table.js'),
   releases: () => import('./tables/release-table.js'),
   shapes: () => import('./tables/usual-shapes.js'),
-  histories: () => import('../../scenarios/tests/ordinary/renew-histories.js'),
   'track-record': () => import('./tables/track-record/main.js'),
   example: () => setUp().then(() => import('./example/renew.js')),
   timings: () => setUp().then(() => import('./tables/timings/main.js')),

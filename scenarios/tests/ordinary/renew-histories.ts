@@ -7,7 +7,7 @@ import { REPORTS } from '../support/cli.js';
 import { locateStored, writeStoredRun, type StoredRun } from './stored.js';
 import { CELLS } from './table.js';
 
-/** `npm run tool -- histories`: stores the latest run of the named cells, or else of every cell that is stored already. */
+/** Stores the latest run of the named cells, or else of every cell that is stored already. */
 const named = process.argv.slice(2);
 const unknown = named.find((name) => !CELLS.some((cell) => cell.name === name));
 if (unknown !== undefined) throw new Error(`expected a cell such as vip-manager/leader-stop, got ${unknown}`);

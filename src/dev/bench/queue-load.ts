@@ -21,8 +21,8 @@ import { markdownTable } from '../tables/readme-sections.js';
 
 /**
  * How many workers a queue can serve: takes and delivers rounds as fast as it goes, without running any, and collects
- * the results. From these speeds it simulates campaigns with up to 1,000 workers. Usage: `npm run tool -- queue-load`. The
- * clients and the server share this machine, so a server of its own carries more.
+ * the results. From these speeds it simulates campaigns with up to 1,000 workers. The clients and the server share this
+ * machine, so a server of its own carries more. Usage: `npm run tool -- queue-load`.
  */
 const CLIENTS = [1, 4, 16];
 const ROUNDS = 600;

@@ -6,7 +6,10 @@ import { chromium } from 'playwright-core';
 import { packageRoot } from '../../core/paths.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
 
-/** `npm run tool -- example`: runs the README's first example, and replaces reports/example with that run and its picture. */
+/**
+ * Runs the README's first example, and replaces reports/example with that run and its picture.
+ * Usage: `npm run tool -- example`.
+ */
 
 const EXAMPLE = join(packageRoot(), 'reports', 'example');
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');

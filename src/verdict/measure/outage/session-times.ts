@@ -13,7 +13,7 @@ export interface SessionTimes {
 }
 
 /**
- * The times of a quiet machine with two cores (`npm run tool -- bench`, calibration), for runs with too few samples of their
+ * The times of a quiet machine with two cores (the benchmark `calibration`), for runs with too few samples of their
  * own.
  */
 const USUAL: SessionTimes = { newSessionMs: 11, firstByteMs: 4, writeMs: 3 };
