@@ -263,17 +263,13 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--topology <name>', 'only what this topology needs, and what to do about it')
     .addOption(JSON_OPTION)
     .action(act(async (options: DoctorOptions) => (await import('./machine/doctor.js')).doctorCommand(options)));
-  cli
+  const watch = cli
     .command('watch')
     .description('watch a running cluster, say what a failover would cost now, and report each one')
     .option('--patroni <url>', 'REST API of a member, https://node1:PORT; give several in case one is down', collect)
     .option('--dcs <url>', 'its DCS, etcd[+https]://host1:PORT,host2:PORT, for exact times (default: ask Patroni)')
-    .option('--route <name=host:port>', 'how clients reach it, as in `hatest` (default: the list of members)', collect)
-    .option('--user <name>', 'user with pg_monitor (default: PGUSER, or your user name)')
-    .option('--dbname <name>', 'database or connection string (default: PGDATABASE, or the user)')
-    .option('-W, --password', 'ask for the password instead of using PGPASSWORD or the password file')
-    .option('-w, --no-password', 'never ask for a password')
-    .option('--sslmode <mode>', 'as in libpq (default: PGSSLMODE, or prefer)')
+    .option('--route <name=host:port>', 'how clients reach it, as in `hatest` (default: the list of members)', collect);
+  addSessionOptions(watch, 'user with pg_monitor')
     .option('--cacert <file>', 'CA that signed the certificate of the REST API')
     .option('--cert <file>', 'client certificate for the REST API')
     .option('--key <file>', 'its key (default: in the same file)')
@@ -283,7 +279,6 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--dcs-key <file>', 'its key (default: in the same file)')
     .option('--rate <n>', 'writes per second on each route', '10')
     .option('--read-only', 'write nothing, not even the table of `hatest`', false)
-    .option('--table <schema.name>', 'created on demand; a table that hatest did not create is refused')
     .addOption(RUNNING_OPTION)
     .option('--interval <length>', 'time between two forecasts', '1min')
     .option('--connect-timeout <length>', 'wait for a connection', '1s')
@@ -295,20 +290,15 @@ export function program(finish: (result: CommandResult) => void): Command {
         return (await import('./watch/watch.js')).watchCommand(options);
       }),
     );
-  cli
+  const hatest = cli
     .command('hatest')
     .description('write to (or only read from) any cluster, survive outages, and summarize them at Ctrl-C')
     .argument('[port]', 'port of the proxy or of PostgreSQL, for a single target')
     .option('--host <name>', 'server (default: PGHOST, or localhost)')
-    .option('--route <name=host:port>', 'several side by side: h1,h2:port or postgres://…, as in libpq', collect)
-    .option('--user <name>', 'user (default: PGUSER, or your user name)')
-    .option('--dbname <name>', 'database or connection string (default: PGDATABASE, or the user)')
-    .option('-W, --password', 'ask for the password instead of using PGPASSWORD or the password file')
-    .option('-w, --no-password', 'never ask for a password')
-    .option('--sslmode <mode>', 'as in libpq (default: PGSSLMODE, or prefer)')
+    .option('--route <name=host:port>', 'several side by side: h1,h2:port or postgres://…, as in libpq', collect);
+  addSessionOptions(hatest, 'user')
     .option('--rate <n>', 'attempts per second', '10')
     .option('--read-only', 'do not write; show which node answers, recovery and staleness (for replicas)', false)
-    .option('--table <schema.name>', 'created on demand; a table that hatest did not create is refused')
     .option('--drop', 'drop the table at the end', false)
     .option('--duration <length>', 'stop after this time: 30s, 5min')
     .option('--interval <length>', 'time between two lines; 0 prints a line for each attempt', '1s')
@@ -332,3 +322,14 @@ const HATEST_CODES = {
   64: 'bad usage',
 };
 const HATEST_HELP = `${formatExitCodes(HATEST_CODES, {})}\nWith several routes the worst code counts: 1 before 2 before 0.`;
+
+/** The login and the table, which `watch` and `hatest` take alike. `user` says whom `--user` should name. */
+function addSessionOptions(command: Command, user: string): Command {
+  return command
+    .option('--user <name>', `${user} (default: PGUSER, or your user name)`)
+    .option('--dbname <name>', 'database or connection string (default: PGDATABASE, or the user)')
+    .option('-W, --password', 'ask for the password instead of using PGPASSWORD or the password file')
+    .option('-w, --no-password', 'never ask for a password')
+    .option('--sslmode <mode>', 'as in libpq (default: PGSSLMODE, or prefer)')
+    .option('--table <schema.name>', 'created on demand; a table that hatest did not create is refused');
+}

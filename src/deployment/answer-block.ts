@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { Document, isMap, isScalar, isSeq } from 'yaml';
 import type { StatedCluster } from '../cluster/source/stated-cluster.js';
 import { isDcs } from '../cluster/components/dcs-models.js';
-import { TABLE_TITLES, type ClusterTable, type RouteHop, type TableRoute } from '../cluster/topology/cluster-table.js';
+import type { ClusterTable, RouteHop, TableRoute } from '../cluster/topology/cluster-table.js';
 import { MOST_NODES } from '../cluster/topology/custom-parts.js';
 import { isMapping } from '../cluster/topology/pass-through-settings.js';
 import { didYouMean } from '../core/nearest.js';
@@ -13,7 +13,7 @@ import { refusal, type Path, type Problem, type YamlSource } from '../core/yaml/
 const BLOCK_KEY = 'cluster';
 
 const KEYS = ['hosts', 'addresses', 'writes', 'reads'];
-const PROGRAMS = Object.keys(TABLE_TITLES);
+const PROGRAMS = ['patroni', 'etcd', 'consul', 'zookeeper', 'haproxy', 'pgbouncer', 'keepalived', 'vip-manager'];
 const HOPS = PROGRAMS.filter((program) => program !== 'patroni' && !isDcs(program));
 const ENDS = ['leader', 'replicas', 'any node'];
 

@@ -1,7 +1,7 @@
 import { coded, type Block } from '../../verdict/report/document/model.js';
 import type { AuditResult, DrillRecord } from '../result.js';
-import { formatDay, linkToRun, sentence } from './words.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { linkToRun, sentence } from './words.js';
+import { formatCount, formatDate } from '../../verdict/report/format.js';
 
 /** What makes the page of drills on a real cluster a record. An audit has none of it. */
 export function recordSections(result: AuditResult): Block {
@@ -55,7 +55,7 @@ function describeDrills(drills: readonly string[], all: readonly string[]): stri
 export function describeRecord(record: DrillRecord): string {
   const { last } = record;
   const changes = last && (last.changes.length === 0 ? 'No change' : formatCount(last.changes.length, 'change'));
-  return [describeLeader(record), last && `${changes} since the game day of ${formatDay(last.startedAt)}.`]
+  return [describeLeader(record), last && `${changes} since the game day of ${formatDate(last.startedAt)}.`]
     .filter(Boolean)
     .join(' ');
 }
@@ -73,5 +73,5 @@ function sinceLast({ last }: DrillRecord): Block {
     changes.length > 0 ? { list: changes } : 'No result, version or recorded setting has changed.',
     lacksNestedSettings === true && 'That game day recorded no nested settings, such as the parameters of PostgreSQL.',
   ];
-  return { id: 'since', title: ['Since the game day of ', linkToRun(formatDay(startedAt), report)], blocks };
+  return { id: 'since', title: ['Since the game day of ', linkToRun(formatDate(startedAt), report)], blocks };
 }

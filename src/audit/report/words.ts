@@ -4,7 +4,7 @@ import { describeAssumption } from '../../rules/weigh/assumptions.js';
 import { isOpenWithoutDrills } from '../../rules/weigh/untested.js';
 import type { Verdict } from '../../verdict/checks/result.js';
 import { coded, plainText, type Card, type Span } from '../../verdict/report/document/model.js';
-import { count, duration, formatVersions, VERDICT_LABELS } from '../../verdict/report/format.js';
+import { count, duration, formatDate, formatVersions, VERDICT_LABELS } from '../../verdict/report/format.js';
 import {
   allDrills,
   isRecommended,
@@ -295,11 +295,6 @@ export function describeMeasures(measures: readonly Measure[]): string {
   return [outage ? formatWithWorst(outage) : 'unknown', ...new Set(others.map(describeBriefly))].join('; ');
 }
 
-/** "2026-03-01 09:30 UTC" */
-export function formatDay(time: string): string {
-  return `${time.slice(0, 16).replace('T', ' ')} UTC`;
-}
-
 export function commandOf({ record }: AuditResult): AuditCommand {
   return record ? 'drill' : 'audit';
 }
@@ -308,6 +303,6 @@ export function describeAudit(result: AuditResult): string {
   const { subject, clusterName, versions, seed, state, durationMs, record, startedAt } = result;
   const ofRuns = state === 'static' ? [] : [`seed ${seed}`, `took ${duration(durationMs)}`];
   const copy = state === 'static' ? subject : `a copy of ${clusterName ?? 'your cluster'} (${subject})`;
-  const what = record ? [`the real cluster ${record.cluster} (${record.place})`, formatDay(startedAt)] : [copy];
+  const what = record ? [`the real cluster ${record.cluster} (${record.place})`, formatDate(startedAt)] : [copy];
   return [...what, versions && formatVersions(versions), ...ofRuns, ...formatStamp(result)].filter(Boolean).join(' · ');
 }

@@ -1,17 +1,7 @@
 import { z } from 'zod';
+import { programTitle } from '../components/process-models.js';
 
 /** The cluster as it was understood: each host with the programs that die with it, and the routes of the applications. */
-
-export const TABLE_TITLES = {
-  patroni: 'Patroni',
-  etcd: 'etcd',
-  consul: 'Consul',
-  zookeeper: 'ZooKeeper',
-  haproxy: 'HAProxy',
-  pgbouncer: 'PgBouncer',
-  keepalived: 'keepalived',
-  'vip-manager': 'vip-manager',
-} as const;
 
 const isGuess = z.literal(true).optional().describe('No file and no answer says so.');
 
@@ -51,11 +41,6 @@ export type TableHost = z.infer<typeof hostSchema>;
 export type TableRoute = z.infer<typeof routeSchema>;
 export type RouteHop = TableRoute['hops'][number];
 
-/** "HAProxy" for haproxy. A hand-written stack may have a router that has no title. */
-export function nameProgram(program: string): string {
-  return new Map<string, string>(Object.entries(TABLE_TITLES)).get(program) ?? program;
-}
-
 const ASSUMED_HAPROXY: [string, string] = [
   'release',
   'HAProxy 3.2?; 2.8 to 3.1 can freeze new connections in a failover',
@@ -67,12 +52,12 @@ export function listTableRows({ hosts, writes, reads, assumedHaproxy }: ClusterT
   const hasSites = hosts.some(({ site }) => site !== undefined);
   const formatHost = ({ address, site, programs }: TableHost): string =>
     programs
-      .map((one) => mark(nameProgram(one.program) + (one.member === undefined ? '' : ` (${one.member})`), one.isGuess))
+      .map((one) => mark(programTitle(one.program) + (one.member === undefined ? '' : ` (${one.member})`), one.isGuess))
       .join(', ') +
     (address ? `; own address ${mark(address.value, address.isGuess)}` : '') +
     (hasSites ? `; ${site === undefined ? 'in no site?' : `site ${site}`}` : '');
   const formatRoute = ({ hops, to, ...route }: TableRoute): string => {
-    const steps = hops.map(({ program, port }) => nameProgram(program) + (port === undefined ? '' : ` :${port}`));
+    const steps = hops.map(({ program, port }) => programTitle(program) + (port === undefined ? '' : ` :${port}`));
     const [first = 'a list of all nodes', ...others] = steps;
     return [mark(first, route.isGuess), ...others, to].join(' → ');
   };

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { Cache } from '../../core/cache.js';
+import { isMapping } from './pass-through-settings.js';
 
 /** A service of a compose file, as written there: variables are not replaced. */
 export type ComposeService = Record<string, unknown>;
@@ -39,9 +40,9 @@ function parsed(file: string): Omit<ComposeFile, 'services'> & Partial<ComposeFi
 
 function serviceOf(file: string, name: string): ComposeService {
   const { extends: base, ...own } = structuredClone(parsed(file).services?.[name] ?? {});
-  if (isMap(own['build']))
+  if (isMapping(own['build']))
     own['build'] = { ...own['build'], context: resolve(dirname(file), String(own['build']['context'])) };
-  if (!isMap(base)) return own;
+  if (!isMapping(base)) return own;
   return joined(serviceOf(resolve(dirname(file), String(base['file'])), String(base['service'])), own);
 }
 
@@ -50,7 +51,7 @@ export function joined(base: ComposeService, own: ComposeService): ComposeServic
   const result = { ...base };
   for (const [key, value] of Object.entries(own)) {
     const before = base[key];
-    if (isMap(before) && isMap(value)) result[key] = joined(before, value);
+    if (isMapping(before) && isMapping(value)) result[key] = joined(before, value);
     else result[key] = isList(before) && isList(value) ? [...before, ...value] : value;
   }
   return result;
@@ -58,8 +59,4 @@ export function joined(base: ComposeService, own: ComposeService): ComposeServic
 
 function isList(value: unknown): value is unknown[] {
   return Array.isArray(value);
-}
-
-function isMap(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -4,6 +4,7 @@ import type { Choice } from './choices.js';
 import type { State } from './coverage.js';
 import { oracleOf } from './oracle.js';
 import type { Sketch } from './sketch.js';
+import { KEY_EXPIRES } from '../../verdict/model/timers.js';
 
 /** The first steps of a scenario, which lead to a state that no single fault finds. */
 interface Opening {
@@ -16,9 +17,7 @@ interface Opening {
   play: (sketch: Sketch, addFirst: (hold?: string, isOnSame?: boolean) => string) => void;
 }
 
-/** The old leader has written WAL that no replica has. */
-const DIVERGING: readonly (FailureMode | null)[] = ['gone', 'isolated', 'frozen', 'orphaned', 'cut-from-dcs'];
-const PROMOTING: readonly (FailureMode | null)[] = [...DIVERGING, 'graceful', 'crash-failover'];
+const PROMOTING: readonly (FailureMode | null)[] = [...KEY_EXPIRES, 'graceful', 'crash-failover'];
 export const FAILING_OVER: readonly (FailureMode | null)[] = [...PROMOTING, 'switchover'];
 
 const DELAYS = [undefined, '300ms', '600ms', '1s'];
@@ -46,7 +45,10 @@ export const OPENINGS: readonly Opening[] = [
     state: 'rewind',
     share: 0.12,
     begins: (choice, modeOf) =>
-      choice.role === 'leader' && !choice.variant.fault.erasesData && DIVERGING.includes(modeOf(choice)),
+      // A leader whose key expires has written WAL that no replica has.
+      choice.role === 'leader' &&
+      !choice.variant.fault.erasesData &&
+      KEY_EXPIRES.some((mode) => mode === modeOf(choice)),
     play: (sketch, addFirst) => {
       const of = addFirst('until-failover');
       sketch.heal('all');

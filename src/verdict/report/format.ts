@@ -278,3 +278,8 @@ export function formatPowerOfTen(ms: number): string {
 export function describeMachine({ checks }: RunResult): string {
   return checks.find(({ name }) => name === 'machine')?.measured ?? '';
 }
+
+/** "2027-01-02 05:34 UTC". */
+export function formatDate(isoTime: string): string {
+  return `${isoTime.slice(0, 16).replace('T', ' ')} UTC`;
+}

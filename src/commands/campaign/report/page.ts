@@ -11,7 +11,7 @@ import {
   type Section,
   type Text,
 } from '../../../verdict/report/document/model.js';
-import { duration, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { duration, formatDate, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import { type Attempt, type CampaignResult, type Distribution, type Measure, type Round } from '../campaign.js';
 import {
   describeCause,
@@ -42,7 +42,7 @@ import { PART_LABELS, summarizeParts } from './bars.js';
 import { tabulateChanges } from './delta-rows.js';
 import { isComparison, listEntries, type Entry } from './entries.js';
 import { drawCampaign, listOpenRounds } from './result.js';
-import { drawClusters, formatDate, tabulateDifferences } from './setup-rows.js';
+import { drawClusters, tabulateDifferences } from './setup-rows.js';
 import { describeMethod } from './notes.js';
 import { campaignRoutes } from './routes.js';
 import { STRIP_STYLE } from './strip.js';

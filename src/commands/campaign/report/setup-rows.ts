@@ -3,7 +3,7 @@ import { formatStamp } from '../../../core/harness-version.js';
 import { formatList } from '../../../core/words.js';
 import { clusterSection } from '../../../verdict/report/cluster-section.js';
 import type { Block, Row, Section } from '../../../verdict/report/document/model.js';
-import { formatCount, formatProfile, formatVersions } from '../../../verdict/report/format.js';
+import { formatCount, formatDate, formatProfile, formatVersions } from '../../../verdict/report/format.js';
 import { label } from '../../../verdict/report/result/lines.js';
 import type { Setup } from '../campaign.js';
 import { nameCell } from '../names.js';
@@ -88,9 +88,4 @@ export function describeContext(entries: readonly Entry[]): string {
     campaigns.flatMap(formatStamp),
   ];
   return [...new Set(parts.flat())].join(' · ');
-}
-
-/** "2027-01-02 14:31 UTC". */
-export function formatDate(isoTime: string): string {
-  return `${isoTime.slice(0, 16).replace('T', ' ')} UTC`;
 }

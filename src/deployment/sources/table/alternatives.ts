@@ -4,7 +4,8 @@ import { useOf } from '../../../cluster/components/haproxy/listeners.js';
 import { applyFacts, CLUSTER_OPTION, ENTRY_OPTION, NODES_OPTION } from '../../../cluster/source/facts.js';
 import type { Source } from '../../../cluster/source/source.js';
 import type { GuessSubject } from '../../../cluster/topology/changes.js';
-import { nameProgram, type TableHost } from '../../../cluster/topology/cluster-table.js';
+import { programTitle } from '../../../cluster/components/process-models.js';
+import type { TableHost } from '../../../cluster/topology/cluster-table.js';
 import { plural } from '../../../core/units.js';
 import { formatAnyOf, formatList } from '../../describe.js';
 import type { ImportedStack } from '../import-stack.js';
@@ -62,7 +63,7 @@ export const GUESSES: readonly Unknown[] = [
   },
   ...PROXY_NAMES.map((program): Unknown => ({
     option: CLUSTER_OPTION,
-    guess: { subjects: [program], subject: `the hosts of ${nameProgram(program)}` },
+    guess: { subjects: [program], subject: `the hosts of ${programTitle(program)}` },
     listValues: (imported) => listProxyLayouts(program, imported),
     describe: describeAny,
   })),
@@ -71,7 +72,7 @@ export const GUESSES: readonly Unknown[] = [
     guess: { subjects: ['entry'], subject: 'the program that applications connect to' },
     listValues: ({ source }) =>
       (['haproxy', 'pgbouncer'] as const).map((entry) => ({
-        value: nameProgram(entry),
+        value: programTitle(entry),
         source: applyFacts(source, { entry }),
       })),
     describe: (values) => `through ${formatAnyOf(values)}`,
@@ -123,7 +124,7 @@ function listDcsLayouts(imported: ImportedStack): ReturnType<Unknown['listValues
     const some = besides.length < count ? `, ${besides.length} of them` : '';
     const where = besides.length === 0 ? ' apart from the nodes' : `${some} on ${formatList(besides)}`;
     return {
-      value: plural(count, `${nameProgram(first.program)} member`) + where,
+      value: plural(count, `${programTitle(first.program)} member`) + where,
       source: stateHosts(layout, imported),
     };
   });
@@ -146,7 +147,7 @@ function listProxyLayouts(program: ProxyName, imported: ImportedStack): ReturnTy
     });
     return stateHosts(hosts.map(place), imported);
   };
-  const title = nameProgram(program);
+  const title = programTitle(program);
   return [
     ...(owner.programs.includes(proxy) ? [] : [{ value: `${title} on a host of its own`, source: imported.source }]),
     { value: `${title} only on ${owner.name}`, source: move([owner]) },

@@ -1,6 +1,7 @@
 import { isDcs } from '../../../cluster/components/dcs-models.js';
 import { listStatedHosts, type StatedCluster } from '../../../cluster/source/stated-cluster.js';
-import { nameProgram, type ClusterTable, type RouteHop } from '../../../cluster/topology/cluster-table.js';
+import { programTitle } from '../../../cluster/components/process-models.js';
+import type { ClusterTable, RouteHop } from '../../../cluster/topology/cluster-table.js';
 import { isPooler } from '../../../cluster/topology/programs/program.js';
 import { UsageError } from '../../../core/errors.js';
 import type { ImportedStack } from '../import-stack.js';
@@ -43,7 +44,7 @@ function compareHosts({ hosts }: StatedCluster, table: ClusterTable, { source }:
       listStatedHosts(all, (one) => one === program).toSorted(),
     );
     if (wanted.join() === actual.join()) return [];
-    const [title, key] = [nameProgram(program), wanted[0] === undefined ? 'hosts' : `hosts.${wanted[0]}`];
+    const [title, key] = [programTitle(program), wanted[0] === undefined ? 'hosts' : `hosts.${wanted[0]}`];
     // A program that only a route names keeps its guessed hosts.
     if (wanted.length === 0 && program !== 'patroni' && !isDcs(program)) return [];
     const hasFile = source.unstated?.includes(program) || source.launches.some((launch) => launch.program === program);

@@ -255,6 +255,6 @@ export function identifyError({ message, statement }: StatementError): string {
   return fingerprintError(`${message} ${statement}`);
 }
 
-export function countRepeats(errors: readonly StatementError[]): number {
+export function countRepeats(errors: readonly { count: number }[]): number {
   return errors.reduce((sum, { count }) => sum + count, 0);
 }

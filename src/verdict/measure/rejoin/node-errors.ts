@@ -12,6 +12,7 @@ import { STALLED_MS } from './streaming.js';
 import { REPAIRED, twoAttemptsMs } from './stuck-node.js';
 import { findUnknownTimeline } from './unknown-timeline.js';
 import { findLastHeal } from '../events/heals.js';
+import { countRepeats } from '../outage/recovery.js';
 
 /** The error that a node logged while it failed to stream, or to become the primary. */
 export interface NodeError extends Pick<LogError, 'node' | 'program' | 'message' | 'source'> {
@@ -188,8 +189,4 @@ function lasts(facts: Facts, repeats: readonly LogError[], { node, failedTo, toM
 function rank({ program, tag }: LogError, hasDiverged: boolean): number {
   if (tag === 'dcs-error') return BY_RANK.length + 1;
   return tag === 'timeline-forked' && hasDiverged ? BY_RANK.length : BY_RANK.indexOf(program);
-}
-
-function countRepeats(errors: readonly LogError[]): number {
-  return errors.reduce((sum, { count }) => sum + count, 0);
 }
