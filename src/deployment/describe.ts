@@ -2,11 +2,7 @@ import { describePort, describeProxyEdit } from '../cluster/components/haproxy/e
 import { changing, formatYamlPair, type Edit, type Setting } from '../cluster/source/edit.js';
 import type { Files } from './files.js';
 import { listTexts, type Fix } from './fix.js';
-
-/** "a, b and c", each once. */
-export function formatList(items: readonly string[]): string {
-  return new Intl.ListFormat('en-GB').format(new Set(items));
-}
+import { formatList } from '../core/words.js';
 
 /** "a, b or c". */
 export function formatAnyOf(items: Iterable<string>): string {

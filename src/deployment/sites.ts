@@ -3,7 +3,7 @@ import { findSite, listSites, spansSites } from '../cluster/topology/layout-site
 import { UsageError } from '../core/errors.js';
 import { oneOf } from '../core/nearest.js';
 import type { Deployment, Host } from './deployment.js';
-import { formatList } from './describe.js';
+import { formatList } from '../core/words.js';
 import type { Loading } from './load.js';
 
 /** The name of the assumption about the hosts that are in no known site. */

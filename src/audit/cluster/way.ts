@@ -3,7 +3,7 @@ import { TWIN_LEADER_KEY } from '../../cluster/components/vip-manager/config-fil
 import type { Placed } from '../../cluster/topology/programs/way.js';
 import { ADDRESS_STAND_IN } from '../../cluster/topology/programs/stand-ins.js';
 import { plural } from '../../core/units.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import type { Warning } from '../../rules/rule.js';
 import { TITLES, VIRTUAL_IP } from '../../deployment/hop.js';
 import { listRouters, tracksOf } from '../../deployment/programs/keepalived/vrrp.js';

@@ -1,6 +1,6 @@
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import { describeAddedFilter, findFilteredPort } from '../../deployment/input/added-filter.js';
 import { describeOption, describeSubjects, isAssumption } from '../../rules/weigh/assumptions.js';
 import { limitsOfReleases, limitsOfTables } from '../plan/known-bugs.js';

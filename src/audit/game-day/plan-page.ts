@@ -2,7 +2,8 @@ import { formatBound } from '../../core/units.js';
 import { coded, strong, type Block } from '../../verdict/report/document/model.js';
 import { formatCount, roughly } from '../../verdict/report/format.js';
 import { listOpenDrills, objectivesOf, undecidedBy } from '../findings/objectives.js';
-import { byReason, describeState, nameOfObjective, sentence } from '../report/words.js';
+import { sentence } from '../../core/words.js';
+import { byReason, describeState, nameOfObjective } from '../report/words.js';
 import type { DrillRecord } from '../result.js';
 import { predictsSecondPrimary, type Forecast } from './forecast.js';
 import type { DrillPlan } from './plan.js';
@@ -199,7 +200,7 @@ export function planBlocks(plan: ShownPlan): Block[] {
         ...describeHolds(plan),
         ...describeCutOff(plan),
         ...describeRisks(plan),
-        ...way.map(sentence),
+        ...way.map((text) => sentence(text)),
         ...describeHandovers(plan),
         ...notes,
       ],

@@ -21,7 +21,7 @@ import { assumeConsent, findNeighbours } from '../../targets/shared/consent.js';
 import { entranceOn, findSharedProxy, obstacleAtEntrance } from './entrance.js';
 import { forecastCutOff, forecastOf, mildestFirst, predictStuckMembers, type Forecast } from './forecast.js';
 import { planRound, type Round } from './round.js';
-import { sentence } from '../report/words.js';
+import { sentence } from '../../core/words.js';
 import type { Stake } from '../../cluster/state/kind.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { refuseState } from '../../cluster/state/registry.js';

@@ -8,7 +8,7 @@ import { checkOf } from '../../cluster/components/haproxy/health-check.js';
 import { findConfigEdit } from '../../deployment/programs/patroni/config-edits.js';
 import { findLine, listAssignments, type Assignment } from '../../deployment/programs/patroni/edit.js';
 import { parse } from '../../cluster/components/patroni/source/source.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import type { Edit } from '../../cluster/source/edit.js';
 import { formatHostLine } from '../../cluster/source/host-facts.js';
 import { UsageError } from '../../core/errors.js';

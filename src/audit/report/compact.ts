@@ -2,7 +2,7 @@ import { coded, plainText, strong, type Block } from '../../verdict/report/docum
 import { toLines, type Screen } from '../../verdict/report/document/terminal.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { colorsFor, columns, oneLine } from '../../verdict/report/terminal/text.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList, sentence } from '../../core/words.js';
 import { SEVERITY_TITLES } from '../../rules/rule.js';
 import type { AuditResult, Finding, FixStatus, ObjectiveOutcome, Remark } from '../result.js';
 import { lacksSource } from '../findings/verdict.js';
@@ -15,7 +15,6 @@ import {
   OBJECTIVE_STATES,
   qualify,
   quoteRun,
-  sentence,
 } from './words.js';
 
 /** The terminal's short form. It names no change, since a change is never shown without its preconditions and cost. */

@@ -1,7 +1,7 @@
 import { KIND_NAMES, type FileKind, type FileList, type TakenFile } from '../../deployment/sources/folder/file-list.js';
 import type { Block, Row, Text } from '../../verdict/report/document/model.js';
 import { formatCount } from '../../verdict/report/format.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import type { AuditResult } from '../result.js';
 
 /** The line below a headline names at most this many files, and counts more. */

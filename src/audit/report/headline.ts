@@ -2,7 +2,8 @@ import { formatCount } from '../../verdict/report/format.js';
 import { byGravity } from '../findings/diagnose.js';
 import { type ObjectiveOutcome, type Observation, type Remark } from '../result.js';
 import { lacksSource, type Judged } from '../findings/verdict.js';
-import { describeFigure, listObjectives, sentence, shownObjectives } from './words.js';
+import { sentence } from '../../core/words.js';
+import { describeFigure, listObjectives, shownObjectives } from './words.js';
 import { runIndex, type FoundRun } from '../../verdict/report/run-index/run-index.js';
 import { headlineOf as countRuns } from '../../verdict/report/run-index/totals.js';
 
@@ -13,8 +14,11 @@ type Headline = [first: string, second: string];
  * never of a run's text. They name no change, since a change is never shown without its preconditions and cost.
  */
 export function headlineOf(judged: Judged, runs: readonly FoundRun[]): string {
-  if (judged.state === 'static') return summarizeFiles(judged).map(sentence).join(' ');
-  return [...summarizeObjectives(judged).map(sentence), countRuns(runIndex(runs))].join(' ').trim();
+  if (judged.state === 'static')
+    return summarizeFiles(judged)
+      .map((text) => sentence(text))
+      .join(' ');
+  return [...summarizeObjectives(judged).map((text) => sentence(text)), countRuns(runIndex(runs))].join(' ').trim();
 }
 
 function summarizeFiles(judged: Judged): Headline {

@@ -1,6 +1,7 @@
 import { coded, type Block } from '../../verdict/report/document/model.js';
 import type { AuditResult, DrillRecord } from '../result.js';
-import { linkToRun, sentence } from './words.js';
+import { sentence } from '../../core/words.js';
+import { linkToRun } from './words.js';
 import { formatCount, formatDate } from '../../verdict/report/format.js';
 
 /** What makes the page of drills on a real cluster a record. An audit has none of it. */
@@ -14,7 +15,7 @@ export function recordSections(result: AuditResult): Block {
   const rows = [
     ['Leader', describeLeader(record)],
     ['State', differences?.length === 0 && 'The recorded state of the cluster is the same after the drills.'],
-    ['Load', way.map(sentence).join(' ')],
+    ['Load', way.map((text) => sentence(text)).join(' ')],
     ['Settings', coded(values.join(' · '))],
   ] as const;
   return [

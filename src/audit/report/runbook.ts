@@ -3,6 +3,7 @@ import { blocksToMarkdown } from '../../verdict/report/document/markdown.js';
 import { coded, strong, type Block, type Row, type Section, type Span } from '../../verdict/report/document/model.js';
 import type { AuditResult, Runbook, RunbookFix, RunbookStep, ObjectiveOutcome } from '../result.js';
 import type { RehearsalOutcome } from '../runbook/rehearsal.js';
+import { sentence } from '../../core/words.js';
 import {
   codedRows,
   describeAudit,
@@ -10,7 +11,6 @@ import {
   linkToRun,
   listObjectives,
   qualify,
-  sentence,
   termsOf,
   describeMeasures,
   describeState,

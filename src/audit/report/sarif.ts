@@ -6,7 +6,8 @@ import { distinctBy } from '../../core/distinct-by.js';
 import type { Severity } from '../../deployment/fix.js';
 import { packageVersion } from '../../core/paths.js';
 import { SEVERITY_TITLES } from '../../rules/rule.js';
-import { remedyRows, rowsOf, sentence } from './words.js';
+import { sentence } from '../../core/words.js';
+import { remedyRows, rowsOf } from './words.js';
 import type { AuditResult, Finding, Remark } from '../result.js';
 
 /** An audit as SARIF 2.1.0, which code hosts show on the lines of a pull request. */

@@ -18,7 +18,7 @@ import {
   type Remark,
   type TriedFix,
 } from '../result.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList, sentence } from '../../core/words.js';
 import { SEVERITY_TITLES } from '../../rules/rule.js';
 import { describeBreak } from '../runbook/regressions.js';
 import type { AuditCommand } from '../input/request.js';
@@ -61,14 +61,6 @@ const STATUS: Readonly<Record<FixStatus, string>> = {
   'no-help': 'not recommended: it did not help',
   'not-tried': 'not tried',
 };
-
-/** The name of a setting or a program keeps its case. */
-export function sentence(text: string): string {
-  const first = /^(?!ttl|fsync|etcd|systemd|keepalived)[a-z]+(?=[ ,:])/.test(text)
-    ? text.charAt(0).toUpperCase()
-    : text.charAt(0);
-  return `${first}${text.slice(1)}${/[.?!]$/.test(text) ? '' : '.'}`;
-}
 
 export function describeObservation({ kind, when, text }: Observation): string {
   return `${kind === 'no-cluster' ? 'Before any fault' : when}: ${text}`;

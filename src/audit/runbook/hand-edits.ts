@@ -1,6 +1,6 @@
 import type { FilePart } from '../../run/rehearsal/script/site.js';
 import type { Side } from '../../scenario/steps/operations.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import type { Input } from '../../deployment/input/input.js';
 import { describeLeftovers, type Leftover } from '../patch/file-edits.js';
 import { describeSetting } from '../patch/generators.js';
@@ -49,7 +49,7 @@ export function describeHandEdits(input: Input, left: readonly Leftover[], as: S
   for (const [name, own] of groupedByTool(left)) {
     const ways = Map.groupBy(own, ({ edit, generator = { name } }) => describeSetting(generator, edit));
     const settings = [...ways].map(([how, same]) => {
-      const what = formatList([...new Set(same.map(({ edit }) => describeEdit(input, edit)))]);
+      const what = formatList(same.map(({ edit }) => describeEdit(input, edit)));
       if (!isForward) return what;
       const lines = formatList(same.flatMap(({ at, generator }) => (generator?.isRenderer && at) || []));
       return (how.includes(what) ? how : `for ${what}, ${how}`) + (lines && ` (${lines})`);

@@ -1,4 +1,4 @@
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import type { Input } from '../../deployment/input/input.js';
 import type { CombinedFixes } from '../patch/combine-fixes.js';
 import { overwritesOf } from '../patch/live-values.js';

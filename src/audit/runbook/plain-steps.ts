@@ -1,6 +1,6 @@
 import { changing, type Edit } from '../../cluster/source/edit.js';
 import { patronictlArguments, type Operation } from '../../scenario/steps/operations.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import { describeChanges } from '../../deployment/input/places.js';
 import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';
 import type { Plan } from '../plan/plan.js';

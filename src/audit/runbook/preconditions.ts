@@ -1,6 +1,6 @@
 import { HERE } from '../../run/rehearsal/script/shell.js';
 import type { Site } from '../../run/rehearsal/script/site.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import type { Edit } from '../../cluster/source/edit.js';
 import type { Input } from '../../deployment/input/input.js';
 import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';

@@ -1,5 +1,6 @@
 import type { Procedure } from './procedure.js';
 import { PROCEDURES } from './registry.js';
+import { capitalize } from '../../core/words.js';
 
 /** How a text refers to a procedure: `{do:reinit}`, or `{Do:reinit}` at the start of a sentence. */
 export const REFERENCE = /\{([Dd])o:([a-z-]+)\}/g;
@@ -17,7 +18,7 @@ export function replaceReferences(
     if (!procedure) return reference;
     const action =
       procedure.first === undefined ? procedure.action : `first ${procedure.first}, and then ${procedure.action}`;
-    return format(initial === 'D' ? action.charAt(0).toUpperCase() + action.slice(1) : action, name, procedure);
+    return format(initial === 'D' ? capitalize(action) : action, name, procedure);
   });
 }
 

@@ -5,6 +5,7 @@ import { NO_HTTP_CHECK } from '../components/haproxy/health-check.js';
 import type { Mapping } from '../components/patroni/values.js';
 import type { HbaRule } from '../topology/layout.js';
 import type { SourceLine } from './origin.js';
+import { formatList } from '../../core/words.js';
 
 /** A place in a cluster's configuration. */
 export type Setting =
@@ -73,7 +74,7 @@ export function formatYamlPair(path: readonly string[], value: Value): string {
 /** A person sets keys of a YAML file. `remedy` ends the sentence: where they go, and what puts them in force. */
 export function setByHand(sets: Values, remedy: string): Edit {
   const pairs = Object.entries(sets).map(([key, value]) => formatYamlPair(key.split('.'), value));
-  return { of: 'hand', value: `set ${new Intl.ListFormat('en-GB').format(pairs)} ${remedy}`, sets };
+  return { of: 'hand', value: `set ${formatList(pairs)} ${remedy}`, sets };
 }
 
 export function setUnit({ name }: { name: string }, key: UnitKey, value: Value): Edit {

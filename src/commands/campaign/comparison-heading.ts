@@ -1,4 +1,4 @@
-import { formatList } from '../../core/words.js';
+import { capitalize, formatList } from '../../core/words.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { CampaignResult, Effect } from './campaign.js';
 import { formatStatistic } from './format-measures.js';
@@ -16,7 +16,7 @@ export function describeMedians(effects: readonly Effect[]): string {
     (one) => `${formatStatistic(one.medians.after, 'p50Ms')}${inAll} with ${quoteValue(setting, one.to)}`,
   );
   if (!isDifferent) return `No difference was found: ${what} ${formatList([...others, before])}.`;
-  return `${what.charAt(0).toUpperCase()}${what.slice(1)} ${formatList(others)}, instead of ${before}.`;
+  return `${capitalize(what)} ${formatList(others)}, instead of ${before}.`;
 }
 
 /** A heading is quoted alone, so it has the price beside the gain. */

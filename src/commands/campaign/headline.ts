@@ -1,7 +1,7 @@
 import { firstLine } from '../../core/errors.js';
 import { formatBound } from '../../core/units.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
-import { formatList, sentence } from '../../core/words.js';
+import { capitalize, formatList, sentence } from '../../core/words.js';
 import { duration, formatCount } from '../../verdict/report/format.js';
 import type { CampaignResult, Cell, Comparison, ComparisonOutcome, Effect } from './campaign.js';
 import { listClientNames, viewClientLosses, viewClientOutages } from './client-comparison.js';
@@ -201,7 +201,7 @@ function describeMiss(result: Result): { headline: Headline; isPredictionOnly: b
       const limits = own.flatMap(
         ({ advice }) => advice?.mistakes?.flatMap(({ mistake }) => mistake?.rulesOut ?? []) ?? [],
       );
-      return `your configuration rules out ${formatList([...new Set(limits)]) || 'a pass'}`;
+      return `your configuration rules out ${formatList(limits) || 'a pass'}`;
     }
     if (check === 'lost-writes') return `more writes were lost than allowed ${where} ${figures}`;
     return `the check ${nameCheck(check)} failed ${where} ${figures}`;
@@ -212,7 +212,7 @@ function describeMiss(result: Result): { headline: Headline; isPredictionOnly: b
     isPredictionOnly: !!outage && !other && limitMs === undefined,
   };
   if (counts.fail === 0) return { ...kinds, headline: { text: false } };
-  const toSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+  const toSentence = (text: string): string => `${capitalize(text)}.`;
   const measured = describeOutage(result);
   // As in a run's result, the outage beside its limit says it all. What the files rule out is its cause.
   if (outage && measured.told?.limit) {

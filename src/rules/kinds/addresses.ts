@@ -1,4 +1,5 @@
-import { formatHost, formatList, nameOf, withPlace } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatHost, nameOf, withPlace } from '../../deployment/describe.js';
 import { byHand, type Edit } from '../../cluster/source/edit.js';
 import { covers, inLayout, listenPortOf, type FileNode, type Files } from '../../deployment/files.js';
 import { requirement, type Fix } from '../../deployment/fix.js';

@@ -1,5 +1,6 @@
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
-import { formatList, formatNodes } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatNodes } from '../../deployment/describe.js';
 import { byHand, setDynamic, switchTag } from '../../cluster/source/edit.js';
 import { findSettings, applyDelayOf } from '../../deployment/files.js';
 import { caveat, requirement, type Fix } from '../../deployment/fix.js';

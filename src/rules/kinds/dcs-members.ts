@@ -1,5 +1,6 @@
 import { listMachines, listProgramsOnMachine } from '../../cluster/topology/layout.js';
-import { formatList, formatNodes, nameOf } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatNodes, nameOf } from '../../deployment/describe.js';
 import { byHand } from '../../cluster/source/edit.js';
 import { inLayout, type FileNode } from '../../deployment/files.js';
 import { requirement, type Fix } from '../../deployment/fix.js';

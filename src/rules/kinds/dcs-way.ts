@@ -1,5 +1,6 @@
 import { releasesOf } from '../../cluster/components/known-bugs/find.js';
-import { formatList, formatNodes, withPlace } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatNodes, withPlace } from '../../deployment/describe.js';
 import { byHand, setByHand, type Setting } from '../../cluster/source/edit.js';
 import type { FileNode, Files } from '../../deployment/files.js';
 import { bothFixes, requirement, type Fix } from '../../deployment/fix.js';

@@ -1,4 +1,5 @@
-import { formatList, formatNodes, nameOf } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatNodes, nameOf } from '../../deployment/describe.js';
 import { byHand } from '../../cluster/source/edit.js';
 import { inLayout, type FileNode, type Files } from '../../deployment/files.js';
 import { caveat, requirement } from '../../deployment/fix.js';

@@ -1,4 +1,5 @@
-import { formatList, formatNodes, withPlace } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatNodes, withPlace } from '../../deployment/describe.js';
 import { byHand } from '../../cluster/source/edit.js';
 import { inLayout } from '../../deployment/files.js';
 import { requirement } from '../../deployment/fix.js';

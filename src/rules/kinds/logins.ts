@@ -1,6 +1,7 @@
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes, withPlace } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatNodes, withPlace } from '../../deployment/describe.js';
 import { byHand, type Edit } from '../../cluster/source/edit.js';
 import { covers, inLayout, type FileNode, type Files } from '../../deployment/files.js';
 import { caveat, requirement } from '../../deployment/fix.js';

@@ -1,7 +1,8 @@
 import { listOf, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { parseBoolean } from '../../cluster/components/patroni/values.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatNodes } from '../../deployment/describe.js';
 import { byHand, setByHand, setDynamic, type Edit } from '../../cluster/source/edit.js';
 import { parameterOf, usesSlots, type Files } from '../../deployment/files.js';
 import { caveat, requirement } from '../../deployment/fix.js';

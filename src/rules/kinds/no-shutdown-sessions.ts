@@ -1,5 +1,6 @@
 import { roughly } from '../../core/units.js';
-import { formatList, nameOf } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { nameOf } from '../../deployment/describe.js';
 import { setProxy } from '../../cluster/source/edit.js';
 import { caveat } from '../../deployment/fix.js';
 import { rule } from '../rule.js';

@@ -1,5 +1,6 @@
 import { DEAD_END, type ProxyPort } from '../../deployment/programs/haproxy/proxy-ports.js';
-import { formatList, nameOf } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { nameOf } from '../../deployment/describe.js';
 import { byHand, setProxy } from '../../cluster/source/edit.js';
 import { listenPortOf } from '../../deployment/files.js';
 import { caveat, requirement } from '../../deployment/fix.js';

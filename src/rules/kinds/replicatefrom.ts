@@ -1,7 +1,8 @@
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { scalarText } from '../../cluster/components/patroni/values.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatNodes } from '../../deployment/describe.js';
 import { byHand } from '../../cluster/source/edit.js';
 import { hasRestoreCommand, usesSlots } from '../../deployment/files.js';
 import { requirement, type Fix } from '../../deployment/fix.js';

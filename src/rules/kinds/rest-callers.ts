@@ -2,7 +2,8 @@ import { DEAD_END, type ProxyPort, type ProxyServer } from '../../deployment/pro
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../cluster/components/patroni/values.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatNodes } from '../../deployment/describe.js';
 import { byHand } from '../../cluster/source/edit.js';
 import { inLayout, hasRestTls } from '../../deployment/files.js';
 import { requirement, type Fix } from '../../deployment/fix.js';

@@ -1,7 +1,7 @@
 import { byHand, setDynamic, type Edit } from '../../cluster/source/edit.js';
 import { ALL_ROLES, isSetBySql } from '../../cluster/state/commits.js';
 import type { Commits } from '../../cluster/topology/commits.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 
 /** What the rule `asynchronous` says of the values of synchronous_commit that a running cluster has told. */
 

@@ -1,4 +1,5 @@
-import { formatList, withPlace } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { withPlace } from '../../deployment/describe.js';
 import { setUnit, type Edit } from '../../cluster/source/edit.js';
 import { inLayout, type FileNode, type Files } from '../../deployment/files.js';
 import type { Fix } from '../../deployment/fix.js';

@@ -1,4 +1,5 @@
-import { formatList, formatNodes } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatNodes } from '../../deployment/describe.js';
 import { byHand, setByHand, setUnit, type Edit } from '../../cluster/source/edit.js';
 import { WATCHDOG_OPTION } from '../../cluster/source/facts.js';
 import { inLayout, type FileNode, type Files } from '../../deployment/files.js';

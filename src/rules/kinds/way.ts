@@ -1,4 +1,5 @@
-import { formatList, formatAnyOf } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatAnyOf } from '../../deployment/describe.js';
 import type { Files } from '../../deployment/files.js';
 import { type Fix, type Severity, bothFixes } from '../../deployment/fix.js';
 import {

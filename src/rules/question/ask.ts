@@ -3,11 +3,11 @@ import { shellQuoted } from '../../core/shell.js';
 import { POSTGRES_CONF } from '../../deployment/sources/folder/postgres-conf.js';
 import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
 import { findHiddenVariables, findOverruling, isLeftOut } from '../weigh/untested.js';
-import { formatAnyOf, formatList } from '../../deployment/describe.js';
+import { formatAnyOf } from '../../deployment/describe.js';
 import { HOSTS_OF_SITES } from '../../deployment/sites.js';
 import { ANSWERS_FILE, isAnswerable } from '../../deployment/input/answers.js';
 import type { Answer, OpenQuestion } from '../../scenario/file/files-say.js';
-import { sentence } from '../../core/words.js';
+import { formatList, sentence } from '../../core/words.js';
 import { HBA_OPTION } from '../hba.js';
 import type { Warning } from '../rule.js';
 import { formatAnswer } from '../weigh/next-steps.js';
@@ -230,8 +230,7 @@ export function askAboutAssumption(warning: Warning, question: Question): OpenQu
   const showFiles = hasHiddenVariables && isOfProject ? stateVariables : readCluster(option);
   return {
     text:
-      actedOut?.question ??
-      `If ${subject} is as assumed (${assumed}), is this true of your cluster? ${sentence(text, ['pg_hba'])}`,
+      actedOut?.question ?? `If ${subject} is as assumed (${assumed}), is this true of your cluster? ${sentence(text)}`,
     at: listBlamedLines(warning, question),
     fix: describeFix(warning, question),
     ifNot:
@@ -243,7 +242,7 @@ export function askAboutAssumption(warning: Warning, question: Question): OpenQu
 /** Asks whether applications use a login or a route that a failover cuts off. The test's own load does not use it. */
 export function askAboutLockOut(warning: Warning, question: Question): OpenQuestion {
   return {
-    text: `Does this concern one of your applications? ${sentence(warning.text, ['pg_hba'])}`,
+    text: `Does this concern one of your applications? ${sentence(warning.text)}`,
     at: listBlamedLines(warning, question),
     fix: describeFix(warning, question),
     ifNot: accept(warning.about, 'no application connects that way', question),

@@ -3,12 +3,11 @@ import { pathOfVariable, valueAt } from '../../cluster/components/patroni/node-c
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { pathsInStack } from '../../deployment/input/edit-stack.js';
 import type { Edit } from '../../cluster/source/edit.js';
-import { formatList } from '../../deployment/describe.js';
 import { findDeployment, type Input } from '../../deployment/input/input.js';
 import { listBootstrapLines, listLines } from '../../deployment/input/list-lines.js';
 import { describeChanges, describeEdit } from '../../deployment/input/places.js';
 import { findInstances } from '../../deployment/programs/haproxy/load.js';
-import { sentence } from '../../core/words.js';
+import { formatList, sentence } from '../../core/words.js';
 import { dropLine } from './blamed-lines.js';
 
 type DynamicEdit = Edit & { of: 'dynamic' };

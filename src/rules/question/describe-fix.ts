@@ -1,7 +1,7 @@
 import { patroniSettingOf } from '../../cluster/components/patroni/dynamic-settings.js';
 import { findFurtherPath, formatSetPair } from '../../cluster/components/patroni/further-settings.js';
 import { changing, type Edit } from '../../cluster/source/edit.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import { listTexts, type Precondition } from '../../deployment/fix.js';
 import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';
 import { labelOf } from '../../deployment/input/input.js';

@@ -1,6 +1,6 @@
 import { CLUSTER_OPTION, DRILL_OPTION } from '../../cluster/source/facts.js';
 import type { ClusterPart } from '../../cluster/topology/changes.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import { isAnswerable } from '../../deployment/input/answers.js';
 import type { FileDoubt } from '../../scenario/file/files-say.js';
 import { HARMS, type HarmKind } from '../../verdict/hazards/harms.js';

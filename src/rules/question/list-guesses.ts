@@ -1,6 +1,6 @@
 import { CLUSTER_OPTION } from '../../cluster/source/facts.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import { formatBlock, formatRoute } from '../../deployment/answer-block.js';
 import { tabulateImport } from '../../deployment/sources/table/tabulate.js';
 import type { FileDoubt } from '../../scenario/file/files-say.js';

@@ -56,7 +56,7 @@ export function findRisk(warning: Warning, question: Question): FileRemark | und
     const other = scenario.stack.project ? undefined : found.scenario;
     return {
       rule: about,
-      text: sentence(text, ['fsync', 'ttl', 'etcd', 'keepalived']),
+      text: sentence(text),
       at: listBlamedLines(warning, question),
       isOfPass: true,
       risk: {

@@ -1,6 +1,6 @@
 import { findFurtherPath, formatSetPair } from '../../cluster/components/patroni/further-settings.js';
 import { SETTING_NAMES, settingLabel } from '../../cluster/components/settings.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import type { Input } from '../../deployment/input/input.js';
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';

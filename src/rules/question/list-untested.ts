@@ -50,7 +50,7 @@ function findWeakness(warning: Warning, question: Question): FileRemark | undefi
   // Cuts that grow until the leader is demoted measure what this warns of.
   const growsCuts = listFaults(question.scenario.steps).some((step) => step.repeat !== undefined);
   if (growsCuts && symptoms.some((one) => one.harm === 'failover' && showsIn(failure, one))) return undefined;
-  const detail = sentence(text, ['fsync', 'ttl', 'etcd', 'keepalived']);
+  const detail = sentence(text);
   const isExpected = symptoms.some((one) => one.lastsUntilHeal && isExpectedIn(failure, one));
   return {
     rule: about,

@@ -45,7 +45,7 @@ function recordFinding(warning: Warning, question: Question): Finding {
     rule: about,
     of,
     title,
-    text: sentence(text, ['fsync', 'ttl', 'etcd', 'keepalived']),
+    text: sentence(text),
     at: listBlamedLines(warning, question),
     ...(scenario === undefined ? { audit: formatAuditCommand(question.scenario) } : { scenario }),
     ...(accepted !== undefined && { isAccepted: true }),

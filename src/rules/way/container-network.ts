@@ -8,7 +8,7 @@ import { listServers } from '../../deployment/programs/haproxy/proxy-ports.js';
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { parseEndpoints, type Endpoint } from '../../cluster/source/addresses.js';
 import { findObstacle, type Container, type Obstacle } from '../../cluster/source/container.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import { byHand, type Setting } from '../../cluster/source/edit.js';
 import { withoutComments } from '../../deployment/file-forms.js';
 import type { FileNode, Files } from '../../deployment/files.js';

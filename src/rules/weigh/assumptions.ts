@@ -1,7 +1,7 @@
 import type { Assumption } from '../../cluster/source/origin.js';
 import { isHarmless, type Change } from '../../cluster/topology/changes.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
 import { describeStep } from './next-steps.js';
 
 const NO_PLACE = 'not known';

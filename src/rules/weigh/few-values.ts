@@ -22,7 +22,8 @@ import { tabulateImport } from '../../deployment/sources/table/tabulate.js';
 import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
 import { SITES_CONTRADICTED } from '../../deployment/sites.js';
 import { applySet } from './apply-set.js';
-import { formatAnyOf, formatList } from '../../deployment/describe.js';
+import { formatList } from '../../core/words.js';
+import { formatAnyOf } from '../../deployment/describe.js';
 
 /** An unknown with few possible values is judged with each of them. Where all agree, its value does not matter. */
 

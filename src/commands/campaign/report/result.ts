@@ -22,6 +22,7 @@ import { isOpenForLightLoad } from '../light-rounds.js';
 import { FOR_LIGHT_LOAD } from '../../../verdict/report/result/causes.js';
 import { lacksCluster } from '../round.js';
 import { firstLine } from '../../../core/errors.js';
+import { capitalize } from '../../../core/words.js';
 
 export interface CampaignContext extends Pick<ResultContext, 'packageFolder'> {
   /** The directory that `--resume` takes, as the reader would type it. */
@@ -56,7 +57,7 @@ export function drawCampaign(
   const campaigns = [...new Set(entries.map(({ campaign }) => campaign))];
   const warnings = campaigns.flatMap((campaign) => [
     describeState(campaign),
-    ...(campaign.comparison?.warnings ?? []).map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`),
+    ...(campaign.comparison?.warnings ?? []).map((text) => `${capitalize(text)}.`),
     ...listCaveats(campaign),
     warnOfShortTimers(campaign),
   ]);

@@ -9,6 +9,7 @@ import { after } from '../../../cluster/components/haproxy/config-file.js';
 import type { Server } from '../../../cluster/components/haproxy/servers.js';
 import type { PoolerPorts } from '../../../cluster/components/haproxy/source/choice.js';
 import { hasName } from '../../../cluster/source/container.js';
+import { formatList } from '../../../core/words.js';
 
 /** A server of HAProxy, and where it leads in the twin. */
 export interface PlacedServer extends Server {
@@ -124,7 +125,7 @@ export function placeServers(
 /** For servers at other addresses than their nodes announce. It names no address, since a stack file keeps it. */
 function describeGuess(servers: readonly (Server & { node: string })[], network: Network): string {
   const nodes = servers.map(({ node }) => network.machine(node).name ?? node.replace('patroni', 'node '));
-  const [list, isOne] = [new Intl.ListFormat('en-GB').format(nodes), nodes.length === 1];
+  const [list, isOne] = [formatList(nodes), nodes.length === 1];
   if (servers.every(({ host }, index) => host === nodes[index]))
     return isOne ? `the name ${list} resolves to this node` : `the names ${list} resolve to these nodes`;
   return isOne

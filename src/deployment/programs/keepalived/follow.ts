@@ -1,4 +1,4 @@
-import { formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
 import type { FileNode, Files } from '../../files.js';
 import { type Fix, bothFixes } from '../../fix.js';
 import {

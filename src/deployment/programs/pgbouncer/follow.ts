@@ -1,4 +1,4 @@
-import { formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
 import type { Setting } from '../../../cluster/source/edit.js';
 import type { Files } from '../../files.js';
 import type { Fix } from '../../fix.js';

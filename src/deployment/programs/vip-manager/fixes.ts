@@ -1,4 +1,4 @@
-import { formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
 import { byHand, setByHand, type Edit } from '../../../cluster/source/edit.js';
 import { type Files, hasRestTls } from '../../files.js';
 import { requirement, type Fix } from '../../fix.js';

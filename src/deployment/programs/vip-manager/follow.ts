@@ -1,4 +1,5 @@
-import { formatList, nameOf } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
+import { nameOf } from '../../describe.js';
 import { setByHand } from '../../../cluster/source/edit.js';
 import type { Files } from '../../files.js';
 import { bothFixes } from '../../fix.js';

@@ -1,5 +1,6 @@
 import type { Instance } from '../../deployment.js';
-import { formatHost, formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
+import { formatHost } from '../../describe.js';
 import { covers, listenPortOf, type FileNode, type Files, hasRestTls } from '../../files.js';
 import { describeHost, nodeOn } from '../../hop.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';

@@ -1,6 +1,6 @@
 import type { SourceHost } from '../../../cluster/source/source.js';
 import type { Change } from '../../../cluster/topology/changes.js';
-import { formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
 import { listUpstreamHosts } from '../../programs/pgbouncer/upstream-hosts.js';
 import { isModelled, parseImageName } from './programs.js';
 import type { ContainerLaunch } from './read-container.js';

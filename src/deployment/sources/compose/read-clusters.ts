@@ -5,7 +5,7 @@ import type { ProxyContainer } from '../read-source.js';
 import { servesDatabase } from '../../programs/haproxy/collect.js';
 import { variablesOf } from '../../../cluster/source/env-file.js';
 import { NODES_OPTION } from '../../../cluster/source/facts.js';
-import { formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
 import { withoutComments } from '../../file-forms.js';
 import type { ConfigCommand, DcsAgent, Launch, SourceHost } from '../../../cluster/source/source.js';
 import type { Change } from '../../../cluster/topology/changes.js';

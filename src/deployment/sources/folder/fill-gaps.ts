@@ -9,7 +9,7 @@ import { Findings } from '../../../cluster/source/section.js';
 import { splitLines, type Launch, type SourceFile } from '../../../cluster/source/source.js';
 import type { Change } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
-import { formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
 import { withoutComments } from '../../file-forms.js';
 import type { Project } from './deployment-tool.js';
 import { AMBIGUOUS, askForFile } from './file-list.js';

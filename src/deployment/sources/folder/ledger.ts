@@ -1,6 +1,6 @@
 import { basename, resolve } from 'node:path';
 import type { Change } from '../../../cluster/topology/changes.js';
-import { formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
 import type { Doubt, FileList, Leave, TakenFile } from './file-list.js';
 
 export type LeftFile = FileList['left'][number] & {

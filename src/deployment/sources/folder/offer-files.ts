@@ -1,7 +1,7 @@
 import { basename, dirname, relative, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
-import { formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
 import type { Project } from './deployment-tool.js';
 import { fillNodes } from './fill-gaps.js';
 import type { Survey } from './survey.js';

@@ -1,5 +1,5 @@
 import type { Change } from '../../../cluster/topology/changes.js';
-import { formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
 import { withoutComments } from '../../file-forms.js';
 import { draftOf } from './drafts.js';
 import { askForFile, type TakenFile } from './file-list.js';

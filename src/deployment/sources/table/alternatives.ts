@@ -7,7 +7,8 @@ import type { GuessSubject } from '../../../cluster/topology/changes.js';
 import { programTitle } from '../../../cluster/components/process-models.js';
 import type { TableHost } from '../../../cluster/topology/cluster-table.js';
 import { plural } from '../../../core/units.js';
-import { formatAnyOf, formatList } from '../../describe.js';
+import { formatList } from '../../../core/words.js';
+import { formatAnyOf } from '../../describe.js';
 import type { ImportedStack } from '../import-stack.js';
 import { isNamedMember, tabulateImport } from './tabulate.js';
 

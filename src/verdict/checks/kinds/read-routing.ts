@@ -5,8 +5,7 @@ import { defineCheck, describeShortfall, fail, inconclusive, pass } from '../che
 import { allowAnyCount } from '../limits/demonstrations.js';
 import { plural } from '../../../core/units.js';
 import { firstIds } from '../../measure/events/first-ids.js';
-
-const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+import { capitalize } from '../../../core/words.js';
 
 /**
  * Whether the route for reads follows its own policy. HAProxy's check `/replica` refuses a primary. `/health`,

@@ -242,7 +242,7 @@ function describeClients({ facts, use, failed, mostFailed, atMs }: State): strin
 
 function describeFaults({ faults, facts: { steps }, atMs }: State): string {
   const ofFaults = [...Map.groupBy(faults, ({ fault, operation }) => operation ?? fault)].map(([name, same]) => {
-    const nodes = formatList([...new Set(same.map(({ node }) => node))].sort());
+    const nodes = formatList(same.map(({ node }) => node).sort());
     // The name of such a fault does not say what it did.
     const proof = same.length === 1 && name === 'process' ? (same[0]?.effective?.proof ?? '') : '';
     return `${name} on ${nodes}${proof !== '' && proof.length <= LONGEST_PROOF ? `: ${proof}` : ''}`;

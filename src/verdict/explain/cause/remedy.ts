@@ -24,7 +24,7 @@ export function formatRemedies(remedies: readonly Remedy[]): string {
     ...(remedy.scenario === undefined ? [] : [`the scenario \`${remedy.scenario}\``]),
   ]);
   const advice = expandProcedures(listSentences(remedies).join(' '));
-  return [advice, ...(sources.length > 0 ? [`See ${formatList([...new Set(sources)])}.`] : [])].join(' ');
+  return [advice, ...(sources.length > 0 ? [`See ${formatList(sources)}.`] : [])].join(' ');
 }
 
 /** Returns remedies in parts. A fix ends with the sentence that names a procedure, so each cost follows its own step. */

@@ -36,6 +36,6 @@ function describeMissedCourse({ leader, failovers }: RunResult): string {
 export function describeFailure({ name }: Check, result: RunResult): string {
   const { failureSummary } = findDefinition(name) ?? {};
   const heading = HEADINGS[name as CheckName];
-  const own = heading ? heading(result) : failureSummary && sentence(failureSummary.replace(/^a /, 'A '));
+  const own = heading ? heading(result) : failureSummary && sentence(failureSummary);
   return own || 'The run did not go as the scenario expects.';
 }

@@ -100,7 +100,7 @@ export function listUnused(timers: readonly Timer[]): OutageSummary['unused'] {
 /** The timers that make the worst case longer, as a noun: "the leader key and HAProxy's checks". */
 export function nameUnusedTimers({ unused }: OutageSummary): string {
   const notable = unused.filter(({ ms }) => ms >= LEAST_UNUSED_MS);
-  return formatList([...new Set((notable.length > 0 ? notable : unused).map(({ of }) => of))]);
+  return formatList((notable.length > 0 ? notable : unused).map(({ of }) => of));
 }
 
 /** The record of a single wait, such as that of one session. It depends on no timer. */

@@ -9,7 +9,7 @@ import { addLines, command, copyable, inReport, label, linkManual } from './line
 /** The lines that say what to do: fixes, questions, and the steps that follow them all. */
 
 export function describeMistake({ text, at }: NonNullable<Cause['mistake']>): string {
-  return addLines(sentence(text, ['ttl', 'etcd', 'keepalived']), at);
+  return addLines(sentence(text), at);
 }
 
 export function listMistakeRows({ mistake, fixes = [] }: Pick<Cause, 'mistake' | 'fixes'>): Row[] {

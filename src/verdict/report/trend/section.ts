@@ -129,7 +129,7 @@ export function describeCampaigns(all: readonly Series[]): string {
   const worsened = all.flatMap((series) => series.worsened ?? []);
   const retracted = all.filter(({ newest }) => newest.retraction !== undefined).length;
   const passed = count(all.filter(({ newest }) => newest.verdict === 'pass').length);
-  const names = formatList([...new Set(worsened.map(({ campaign }) => campaign.scenario))]);
+  const names = formatList(worsened.map(({ campaign }) => campaign.scenario));
   return [
     worsened.length > 1
       ? `${count(worsened.length)} series got worse, of ${names}.`
