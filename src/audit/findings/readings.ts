@@ -1,8 +1,7 @@
-import { formatDuration } from '../../core/units.js';
+import { formatDuration, plural } from '../../core/units.js';
 import type { NoCluster } from '../../history/no-cluster.js';
 import { NO_STANDBY } from '../../verdict/measure/outage/no-standby.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
-import { formatCount } from '../../verdict/report/format.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
 import type { Measure } from '../result.js';
 import { describeErased } from '../../verdict/measure/writes/erased-writes.js';
@@ -53,7 +52,7 @@ function broken(kind: HarmKind, short: string, text: string): Reading {
 }
 
 function counted(kind: HarmKind, value: number, unit: 'writes' | 'sessions', text: (count: string) => string): Reading {
-  const short = value === 0 ? 'none' : formatCount(value, unit.slice(0, -1));
+  const short = value === 0 ? 'none' : plural(value, unit.slice(0, -1));
   return { kind, value, unit, short, text: text(value === 0 ? `no ${unit}` : short) };
 }
 

@@ -1,6 +1,6 @@
-import { formatBound } from '../../core/units.js';
+import { formatBound, plural } from '../../core/units.js';
 import { coded, strong, type Block } from '../../verdict/report/document/model.js';
-import { formatCount, roughly } from '../../verdict/report/format.js';
+import { roughly } from '../../verdict/report/format.js';
 import { listOpenDrills, objectivesOf, undecidedBy } from '../findings/objectives.js';
 import { sentence } from '../../core/words.js';
 import { byReason, describeState, nameOfObjective } from '../report/words.js';
@@ -165,10 +165,10 @@ function describeExtent({ cluster, drills, finished, usualMs, leader, whyNoRetur
     ({ consent, drills: names }) => consent === REINIT && drills.some(({ name }) => names.includes(name)),
   );
   return [
-    ...(finished.length > 0 ? [`${formatCount(finished.length, 'drill')} ran earlier.`] : []),
+    ...(finished.length > 0 ? [`${plural(finished.length, 'drill')} ran earlier.`] : []),
     drills.length === 0
       ? `No further drill runs on ${cluster}.`
-      : `${formatCount(drills.length, finished.length > 0 ? 'more drill' : 'drill')} on ${cluster}, about ${roughly(usualMs)} in all.`,
+      : `${plural(drills.length, finished.length > 0 ? 'more drill' : 'drill')} on ${cluster}, about ${roughly(usualMs)} in all.`,
     whyNoReturn === undefined
       ? `${leader} is the leader again at the end${mayStop ? ', unless a member that needs a reinit stops the drills' : ''}.`
       : 'The primary role is not switched back at the end.',

@@ -1,4 +1,4 @@
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { cancelledIn, observationsOf } from '../findings/outcomes.js';
 import { allDrills } from '../result.js';
 import type { UntestedPart } from '../../rules/weigh/standard.js';
@@ -17,8 +17,8 @@ export function describeCaveats(judged: Judged): string {
     ...(record ? judged.drills.map(describeRepeat) : []),
     describeWay(judged),
     busy.length > 0 &&
-      `${formatCount(busy.length, 'drill')} ran on a busy machine, which can lengthen outages and add short ones`,
-    count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${fate}`,
+      `${plural(busy.length, 'drill')} ran on a busy machine, which can lengthen outages and add short ones`,
+    count > 0 && `${plural(count, 'commit')} returned without a standby after a cancel, ${fate}`,
     ...new Set(untestedParts.map(describeAccepted)),
     unmatched.length > 0 && `Accepted, but not found: ${unmatched.join(', ')}`,
     state === 'incomplete' && !record?.stop && `The ${record ? 'drills have' : 'audit has'} not ended`,

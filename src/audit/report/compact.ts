@@ -1,6 +1,6 @@
 import { coded, plainText, strong, type Block } from '../../verdict/report/document/model.js';
 import { toLines, type Screen } from '../../verdict/report/document/terminal.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { colorsFor, columns, oneLine } from '../../verdict/report/terminal/text.js';
 import { formatList, sentence } from '../../core/words.js';
 import { SEVERITY_TITLES } from '../../rules/rule.js';
@@ -166,8 +166,8 @@ export function describeRest({ cluster, limits, findings, warnings }: AuditResul
   const assumed = cluster?.assumptions.length ?? 0;
   const parts = [
     ...([...findings.map(({ cause }) => cause), ...warnings].some((one) => one?.fix) ? ['each fix with its cost'] : []),
-    ...(assumed > 0 ? [formatCount(assumed, 'assumption')] : []),
-    ...(limits.length > 0 ? [formatCount(limits.length, 'limit')] : []),
+    ...(assumed > 0 ? [plural(assumed, 'assumption')] : []),
+    ...(limits.length > 0 ? [plural(limits.length, 'limit')] : []),
   ];
   return parts.length === 0 ? '' : sentence(`the report and --verbose have ${formatList(parts)}`);
 }

@@ -1,4 +1,4 @@
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import type { Judged } from '../findings/verdict.js';
 import type { DrillOutcome, EarlyStop } from '../result.js';
 
@@ -15,7 +15,7 @@ export function describeStop(stop: EarlyStop, { drills }: Pick<Judged, 'drills'>
   const where = drill === undefined ? '' : ` ${wasUnderWay ? 'during' : 'after'} ${drill}`;
   const sentences = [
     `${how}${where}${wasUnderWay ? ', whose outage and lost writes were not judged in full' : ''}.`,
-    left.length > 0 && `${formatCount(left.length, 'drill')} did not run.`,
+    left.length > 0 && `${plural(left.length, 'drill')} did not run.`,
     stop.hasFaultLeft && 'A fault could not be undone: run `patroni-chaos heal`.',
     describeNextStep(stop),
   ];

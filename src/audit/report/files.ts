@@ -1,6 +1,6 @@
 import { KIND_NAMES, type FileKind, type FileList, type TakenFile } from '../../deployment/sources/folder/file-list.js';
 import type { Block, Row, Text } from '../../verdict/report/document/model.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { formatList } from '../../core/words.js';
 import type { AuditResult } from '../result.js';
 
@@ -42,7 +42,7 @@ export function filesSection({ files }: AuditResult): Block {
   ]);
   const list = [
     ...[...Map.groupBy(left, ({ why }) => why)].map(([why, same]) => ({ text: [listPaths(same), `: ${why}`] })),
-    ...(others > 0 ? [`${formatCount(others, 'file')} of no known kind`] : []),
+    ...(others > 0 ? [`${plural(others, 'file')} of no known kind`] : []),
     ...(otherDcs ? [`The DCS (${otherDcs}): only etcd's files are read`] : []),
     ...(missing ? [`${missing}: no file was given`] : []),
   ];

@@ -1,4 +1,4 @@
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { byGravity } from '../findings/diagnose.js';
 import { type ObjectiveOutcome, type Observation, type Remark } from '../result.js';
 import { lacksSource, type Judged } from '../findings/verdict.js';
@@ -38,7 +38,7 @@ function summarizeFiles(judged: Judged): Headline {
   if (warnings.length === 0) return ['nothing found in the files', 'no drill has run'];
   return [
     'nothing else found in the files',
-    `you have accepted ${formatCount(warnings.length, 'warning')}; no drill has run`,
+    `you have accepted ${plural(warnings.length, 'warning')}; no drill has run`,
   ];
 }
 
@@ -94,7 +94,7 @@ function pointToTest({ questions }: Judged): string {
   const { lines = [], options = lines, commands: [first] = [] } = questions ?? {};
   // The indented lines belong to the block above them.
   const answers = options.filter((line) => !line.startsWith(' '));
-  if (answers.length > 0) return `settle it with ${formatCount(answers.length, 'answer')}`;
+  if (answers.length > 0) return `settle it with ${plural(answers.length, 'answer')}`;
   if (!first) return 'the report says why';
   return first.breaksCluster ? 'run patroni-chaos drill, which breaks your cluster' : `settle it with ${first.command}`;
 }

@@ -11,7 +11,7 @@ import {
   type Row,
   type Section,
 } from '../../verdict/report/document/model.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { markup, NOTHING } from '../../verdict/report/html/escape.js';
 import { SEVERITY_TITLES } from '../../rules/rule.js';
 import { describeSubjects } from '../../rules/weigh/assumptions.js';
@@ -127,7 +127,7 @@ function pointers({ cluster, runbook }: AuditResult): Block {
   if (count === 0) return false;
   const next = runbook ? markup` before you follow the <a href="#remedies">runbook</a>` : NOTHING;
   return markup`<p class="soft">Check <a href="#cluster">your cluster as the audit understood it</a>, and its
-${formatCount(count, 'assumption')}${next}.</p>`;
+${plural(count, 'assumption')}${next}.</p>`;
 }
 
 function clusterSection(result: AuditResult): Block {

@@ -2,7 +2,8 @@ import { coded, type Block } from '../../verdict/report/document/model.js';
 import type { AuditResult, DrillRecord } from '../result.js';
 import { sentence } from '../../core/words.js';
 import { linkToRun } from './words.js';
-import { formatCount, formatDate } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
+import { formatDate } from '../../verdict/report/format.js';
 
 /** What makes the page of drills on a real cluster a record. An audit has none of it. */
 export function recordSections(result: AuditResult): Block {
@@ -55,7 +56,7 @@ function describeDrills(drills: readonly string[], all: readonly string[]): stri
 /** For the terminal's short form. */
 export function describeRecord(record: DrillRecord): string {
   const { last } = record;
-  const changes = last && (last.changes.length === 0 ? 'No change' : formatCount(last.changes.length, 'change'));
+  const changes = last && (last.changes.length === 0 ? 'No change' : plural(last.changes.length, 'change'));
   return [describeLeader(record), last && `${changes} since the game day of ${formatDate(last.startedAt)}.`]
     .filter(Boolean)
     .join(' ');

@@ -31,7 +31,7 @@ import { stateOf } from '../../targets/shared/state.js';
 import { lackingNames } from '../../targets/shared/stakes.js';
 import { assumeConsent } from '../../targets/shared/consent.js';
 import type { Block } from '../../verdict/report/document/model.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { buildConsentedCommand } from './consented-command.js';
 import { CommandError } from '../../core/command-failure.js';
 
@@ -69,7 +69,7 @@ async function showPlan(target: NamedTarget, kept: AuditRequest, options: AuditC
     const more = { command: buildCommand(offered).command, ...(offered !== plan && { withConsent }) };
     return { exitCode, stdout: formatJson({ ...shown, ...more, commands: listCommands(plan) }) };
   }
-  const leftOut = formatCount(withConsent.drills.length - shown.drills.length, 'drill');
+  const leftOut = plural(withConsent.drills.length - shown.drills.length, 'drill');
   const intro =
     offered === plan
       ? `Nothing was changed. To break ${shown.cluster}:`

@@ -1,5 +1,5 @@
 import { KIND_NAMES, type FileList, type TakenFile } from '../../deployment/sources/folder/file-list.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { terminalWidth } from '../run/screen.js';
 
 /** Of the files that were left for one reason, and of Ansible's many files. */
@@ -25,7 +25,7 @@ export function formatFileList({ taken, left, others }: FileList, width: number,
     const paths = own.map(({ path }) => path);
     return [...fill('  ', `${why}:`.split(' '), width, ''), ...fill('    ', shorten(paths, MOST_SHOWN), width)];
   });
-  const unrelated = others > 0 ? [`  ${formatCount(others, 'other file')}`] : [];
+  const unrelated = others > 0 ? [`  ${plural(others, 'other file')}`] : [];
   const lines = [
     ...(taken.length > 0 ? ['Took', ...ofKinds] : []),
     ...(left.length + others > 0 ? ['Left', ...ofReasons, ...unrelated] : []),

@@ -8,10 +8,9 @@ import { renderTerminal } from '../../audit/report/terminal.js';
 import { renderSarif } from '../../audit/report/sarif.js';
 import type { SpreadOptions } from '../../commands/request/parts.js';
 import { ChaosError, ExitCode } from '../../core/errors.js';
-import { roughly } from '../../core/units.js';
+import { plural, roughly } from '../../core/units.js';
 import { orRefuse, write, writeWhole } from '../../core/output.js';
 import { writeOverview } from '../../run/jobs/overview.js';
-import { formatCount } from '../../verdict/report/format.js';
 import { wrap } from '../../verdict/report/terminal/text.js';
 import { errorOf, type SummaryScreen, endWith } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
@@ -67,20 +66,18 @@ export function listenerOf(spread: SpreadOptions, report: string, verbose = fals
     openView: verbose ? (job) => openRunView(job, null, true) : undefined,
     // The summary has them at the end.
     onPlan: ({ warnings: { length } }) =>
-      log(
-        length === 0 ? 'The files give no warning.' : `The files give ${formatCount(length, 'warning')}: see ${report}`,
-      ),
+      log(length === 0 ? 'The files give no warning.' : `The files give ${plural(length, 'warning')}: see ${report}`),
     onFindings: () => log(`The findings are in ${report} already.`),
     onStage: (stage, { count, rehearsals, usualMs, later = [] }) => {
       progress = new Progress(count, spread);
       progress.laterRounds = later.reduce((sum, runs) => sum + Math.ceil(runs / (spread.workers ?? 1)), 0);
       progress.expectEach(usualMs);
       const laterRuns = later.reduce((sum, runs) => sum + runs, 0);
-      const whole = laterRuns > 0 ? ` in all, with ${formatCount(laterRuns, 'more run')} to prove the fixes` : '';
+      const whole = laterRuns > 0 ? ` in all, with ${plural(laterRuns, 'more run')} to prove the fixes` : '';
       const what = {
-        drills: `Running ${formatCount(count - rehearsals, 'drill')}${rehearsals > 0 ? ' and the rehearsal of the runbook' : ''}`,
+        drills: `Running ${plural(count - rehearsals, 'drill')}${rehearsals > 0 ? ' and the rehearsal of the runbook' : ''}`,
         rehearsal: 'Rehearsing the runbook on a twin under load',
-        fixes: `Running ${formatCount(count, 'drill')} again, after the runbook`,
+        fixes: `Running ${plural(count, 'drill')} again, after the runbook`,
         lead: 'Switching back to the first leader',
       }[stage];
       const width = count > 1 ? `, ${progress.atOnce} at a time` : '';

@@ -8,7 +8,8 @@ import type { CampaignReporter } from '../../commands/campaign/run-campaign.js';
 import { missingRounds } from '../../commands/campaign/schedule.js';
 import { shellQuoted } from '../../core/shell.js';
 import { formatList } from '../../core/words.js';
-import { duration, formatCount, roughly } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
+import { duration, roughly } from '../../verdict/report/format.js';
 import { noPlan } from '../../verdict/report/live.js';
 import { fitMessage } from '../messages.js';
 import { Progress, progressLine } from '../progress.js';
@@ -47,7 +48,7 @@ export async function makeReporter(
   const { scenario, title, runs } = campaign;
   const done = campaign.cells.reduce((sum, { rounds }) => sum + runs - missingRounds(rounds, runs).length, 0);
   const progress = new Progress(runs * cells.length, options, done);
-  const each = formatCount(runs, 'round');
+  const each = plural(runs, 'round');
   const all = cells.length > 1 ? `${cells.length} combinations of settings, ${each} each` : each;
   await logWhatFilesSay(cells, { isBrief: true });
   log(`${scenario}: ${title}, ${all}${done > 0 ? `, ${done} of them made before` : ''}`);

@@ -7,7 +7,7 @@ import { parseQueueUrl } from '../../commands/campaign/queue/address.js';
 import { buildId } from '../../commands/campaign/queue/build-id.js';
 import { RoundQueue } from '../../commands/campaign/queue/round-queue.js';
 import { work } from '../../commands/campaign/queue/worker.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { sweep } from '../../run/stack/prepare-engine.js';
@@ -43,7 +43,7 @@ export async function workerCommand({ queue: url, idle, allowCommands }: WorkerC
     const made = await withTemporaryFolder((out) =>
       work({ queue, address, engine, out, idleMs, allowCommands, signal, log }),
     );
-    return { exitCode: ExitCode.pass, stdout: `ran ${formatCount(made, 'round')}; none is waiting for this version\n` };
+    return { exitCode: ExitCode.pass, stdout: `ran ${plural(made, 'round')}; none is waiting for this version\n` };
   } finally {
     await queue.close();
   }

@@ -1,5 +1,4 @@
-import { formatDuration } from '../../core/units.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { formatDuration, plural } from '../../core/units.js';
 import { findCounterpart, listMissingClients, listScenarioDifferences } from './baseline-subject.js';
 import { findBaselineDelta } from './delta.js';
 import { omitUndecided } from './undecided.js';
@@ -110,7 +109,7 @@ function confirmRegression(after: Cell, before: Cell, max: MaxRegression, compar
 
   const repeats = busy.flatMap(({ confirmations = [] }) => confirmations.slice(0, 1));
   const second = compare([...others, ...repeats]);
-  const further = formatCount(repeats.length, 'further round');
+  const further = plural(repeats.length, 'further round');
   const lacking = Math.min(FIRST_CONFIRMATIONS, busy.length) - repeats.length;
   if (lacking <= 0 && second.outcome === 'regression')
     return { ...first, sentence: `${first.sentence} The machine was busy, but ${further} confirmed the regression.` };
@@ -237,7 +236,7 @@ function listUncompared({ rounds }: Cell, leastCutMs: number): string[] {
   };
   return Object.entries(kinds)
     .filter(([, found]) => found.length > 0)
-    .map(([kind, found]) => `${formatCount(found.length, 'round')} ${kind}`);
+    .map(([kind, found]) => `${plural(found.length, 'round')} ${kind}`);
 }
 
 function describeComparison(
@@ -250,7 +249,7 @@ function describeComparison(
   if (shift?.hasLowerBounds && outcome === 'inconclusive')
     return { summary: `Not compared with the baseline: ${NO_LENGTH}`, numbers: sizes };
   if (shift?.interval.low == null) {
-    const why = before < LEAST_FOR_COMPARISON ? `: it has ${formatCount(before, 'usable round')}` : '';
+    const why = before < LEAST_FOR_COMPARISON ? `: it has ${plural(before, 'usable round')}` : '';
     return { summary: `Not compared with the baseline${why}`, numbers: sizes };
   }
   const change = excludesZero(shift.interval) ? `${describeChange(measure, shift)} than in the baseline` : null;

@@ -1,5 +1,5 @@
 import { capitalize, formatList } from '../../core/words.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import type { CampaignResult, Effect } from './campaign.js';
 import { formatStatistic } from './format-measures.js';
 import { quoteValue } from './names.js';
@@ -24,5 +24,5 @@ export function describeNewRisks(campaigns: readonly Pick<CampaignResult, 'effec
   const compared = campaigns.flatMap(({ effects, comparison }) => [...effects, ...(comparison?.cells ?? [])]);
   const risks = compared.flatMap(({ delta }) => delta?.newRisks ?? []).filter(({ isAccepted }) => !isAccepted);
   const { size } = new Set(risks.map(({ rule, of }) => `${rule} ${of}`));
-  return size === 0 ? '' : `There ${size === 1 ? 'is' : 'are'} ${formatCount(size, 'new risk')}.`;
+  return size === 0 ? '' : `There ${size === 1 ? 'is' : 'are'} ${plural(size, 'new risk')}.`;
 }

@@ -1,8 +1,7 @@
 import { median } from '../../core/median.js';
-import { formatDuration } from '../../core/units.js';
+import { formatDuration, plural } from '../../core/units.js';
 import { formatList } from '../../core/words.js';
 import { SHORT_PAUSE_MS } from '../../verdict/measure/outage/outage.js';
-import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, ComparisonOutcome, Round } from './campaign.js';
 import { isSignificantlyGreater } from './stats/rank-sum.js';
 import { nameCell } from './names.js';
@@ -53,7 +52,7 @@ export function describeExtraOutages(cell: Cell): string[] {
   if (odd.length === 0) return [];
   const numbers = formatList(odd.map(({ round }) => String(round.round)));
   const named = `${odd.length === 1 ? 'Round' : 'Rounds'} ${numbers}`;
-  const which = odd.length > MOST_NAMED ? formatCount(odd.length, 'round') : named;
+  const which = odd.length > MOST_NAMED ? plural(odd.length, 'round') : named;
   const where = cell.name === '' ? '' : ` with ${nameCell(cell)}`;
   const most = formatDuration(Math.max(...odd.map(({ totalMs }) => totalMs)));
   return [`${which}${where} had an additional outage: up to ${most} in all.`];

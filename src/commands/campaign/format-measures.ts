@@ -1,6 +1,6 @@
-import { formatDuration } from '../../core/units.js';
+import { formatDuration, plural } from '../../core/units.js';
 import { formatOutages } from '../../verdict/measure/outage/outage-totals.js';
-import { duration, formatCount, PHASE_NAMES } from '../../verdict/report/format.js';
+import { duration, PHASE_NAMES } from '../../verdict/report/format.js';
 import { excludesZero, type ConfidenceInterval } from './stats/quantile.js';
 import type { CampaignResult, CellComparison, Counts, Measure, Round, Statistic, Total } from './campaign.js';
 import { formatLength } from '../../verdict/report/lower-bounds.js';
@@ -98,7 +98,7 @@ export const NO_LENGTH = 'an outage that did not end by itself has no length';
 
 /** "3 rounds against 12". */
 export function formatSampleSizes(rounds: number, others: number): string {
-  return `${formatCount(rounds, 'round')} against ${others}`;
+  return `${plural(rounds, 'round')} against ${others}`;
 }
 
 /** The confidence interval of a change: "+9.10 s … +10.4 s"; a dash where there is none. */
@@ -130,7 +130,7 @@ export function formatCounts(counts: Counts): string {
   ].filter((text) => text !== '');
   if (counts.busy > 0) others.push(`${counts.busy} on a busy machine`);
   if (counts.done > counts.counted) others.push(`${counts.done - counts.counted} left out of the statistics`);
-  return [`${counts.pass} of ${formatCount(counts.asked, 'round')} passed`, ...others].join(', ');
+  return [`${counts.pass} of ${plural(counts.asked, 'round')} passed`, ...others].join(', ');
 }
 
 /** The write outages of a round, as the report of its run has them. An older campaign has only the main one. */

@@ -1,8 +1,8 @@
 import { firstLine } from '../../core/errors.js';
-import { formatBound } from '../../core/units.js';
+import { formatBound, plural } from '../../core/units.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import { capitalize, formatList, sentence } from '../../core/words.js';
-import { duration, formatCount } from '../../verdict/report/format.js';
+import { duration } from '../../verdict/report/format.js';
 import type { CampaignResult, Cell, Comparison, ComparisonOutcome, Effect } from './campaign.js';
 import { listClientNames, viewClientLosses, viewClientOutages } from './client-comparison.js';
 import { NO_CUT } from './comparable-rounds.js';
@@ -177,9 +177,8 @@ function describeEarlyEnd({ cells }: Result, error: string | null | undefined): 
 }
 
 function describeUnended({ counts: { neverBack, unended = 0, done } }: Result): string | false {
-  if (unended > neverBack)
-    return `Writes did not come back by themselves in ${unended} of ${formatCount(done, 'round')}.`;
-  return neverBack > 0 && `Writes never came back in ${formatCount(neverBack, 'round')}.`;
+  if (unended > neverBack) return `Writes did not come back by themselves in ${unended} of ${plural(done, 'round')}.`;
+  return neverBack > 0 && `Writes never came back in ${plural(neverBack, 'round')}.`;
 }
 
 /** Why rounds failed. `isPredictionOnly`: they missed nothing but the outage that the settings predict. */
@@ -188,7 +187,7 @@ function describeMiss(result: Result): { headline: Headline; isPredictionOnly: b
   const missed = foldLimits(cells).filter(({ verdict }) => verdict === 'fail');
   const limitMs = findOutageLimitMs(cells);
   const describe = ({ check, cell, rounds, of, worst, expected }: CampaignLimit): string => {
-    const where = `in ${rounds} of ${formatCount(of, 'round')}${cell && ` with ${quoteCell({ name: cell })}`}`;
+    const where = `in ${rounds} of ${plural(of, 'round')}${cell && ` with ${quoteCell({ name: cell })}`}`;
     const figures = `(${worst}${expected === worst ? '' : `; expected ${expected}`})`;
     if (check === 'write-outage') {
       const failed = limitMs !== undefined && describeFailedOutage(cells.filter(({ name }) => name === cell));
@@ -220,15 +219,15 @@ function describeMiss(result: Result): { headline: Headline; isPredictionOnly: b
     return { ...kinds, headline: { ...measured, text: `${measured.text}${more}` } };
   }
   const clauses = [outage, other].flatMap((limit) => (limit ? describe(limit) : []));
-  const text = clauses.join(', and ') || `${counts.fail} of ${formatCount(counts.done, 'round')} failed`;
+  const text = clauses.join(', and ') || `${counts.fail} of ${plural(counts.done, 'round')} failed`;
   return { ...kinds, headline: { text: toSentence(text) } };
 }
 
 function describeOpenRounds({ counts: { asked, done, inconclusive }, state }: Result): string | false {
   if (state === 'running') return false;
   if (done < asked || state === 'interrupted')
-    return `The campaign stopped early, after ${done} of ${formatCount(asked, 'round')}.`;
-  return inconclusive > 0 && `${inconclusive} of ${formatCount(asked, 'round')} could not be decided.`;
+    return `The campaign stopped early, after ${done} of ${plural(asked, 'round')}.`;
+  return inconclusive > 0 && `${inconclusive} of ${plural(asked, 'round')} could not be decided.`;
 }
 
 function describeUncompared({ analysis, effects, cells }: Result): string | false {
@@ -258,7 +257,7 @@ function describeClients(cell: Cell): string[] {
     const medianMs = stuck > 0 ? Number.MAX_VALUE : (outages?.p50Ms ?? -1);
     const outage =
       stuck > 0
-        ? `did not recover in ${stuck} of ${formatCount(cell.rounds.length, 'round')}`
+        ? `did not recover in ${stuck} of ${plural(cell.rounds.length, 'round')}`
         : `was down for ${formatStatistic(outages, 'p50Ms')} in the median and ${formatStatistic(outages, 'maxMs')} ${outages?.lowerBounds ? 'in the worst round' : 'at most'}`;
     return {
       medianMs,

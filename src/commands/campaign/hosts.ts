@@ -1,5 +1,5 @@
 import { describeSpeed } from '../../core/machine-speed.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { listOtherAttempts } from './load-delay.js';
 import { countsForRoutes } from './route-analysis.js';
 import { formatChange, formatInterval } from './format-measures.js';
@@ -133,7 +133,7 @@ function roundsOn(host: string, cells: readonly Cell[]): number {
 
 function sentenceOf(comparison: Omit<HostComparison, 'sentence'>): string {
   const { host, rounds, shift, isLeftOut, facts, unmeasured } = comparison;
-  const begin = `${host} ran ${formatCount(rounds, 'round')}`;
+  const begin = `${host} ran ${plural(rounds, 'round')}`;
   const missing = unmeasured.length === 0 ? '' : ` Not measured there: ${unmeasured.join(', ')}.`;
   const about = facts ? `${missing} ${describeHost(facts)}.` : missing;
   if (!shift) return `${begin}; nothing to compare.${about}`;
@@ -148,5 +148,5 @@ function sentenceOf(comparison: Omit<HostComparison, 'sentence'>): string {
 function describeHost({ kernel, engine, storage, cores, stealShare, speed }: HostFacts): string {
   const steal = stealShare === undefined ? [] : [`${(stealShare * 100).toFixed(0)} % steal`];
   const costs = speed ? [describeSpeed(speed)] : [];
-  return [`Kernel ${kernel}`, `Docker ${engine}`, storage, formatCount(cores, 'core'), ...steal, ...costs].join(', ');
+  return [`Kernel ${kernel}`, `Docker ${engine}`, storage, plural(cores, 'core'), ...steal, ...costs].join(', ');
 }

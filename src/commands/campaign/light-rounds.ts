@@ -1,5 +1,5 @@
 import { isFarBelowRequest } from '../../verdict/measure/rejoin/background-rate.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import type { Campaign, Round } from './campaign.js';
 
 type WithRounds = Pick<Campaign, 'cells'>;
@@ -18,6 +18,6 @@ export function isOpenForLightLoad({ verdict, data }: Round): boolean {
 export function describeLightRounds({ cells }: WithRounds): string | false {
   const rounds = cells.flatMap((cell) => cell.rounds);
   const light = rounds.filter(isOpenForLightLoad).length;
-  const share = `${light} of ${formatCount(rounds.length, 'round')}`;
+  const share = `${light} of ${plural(rounds.length, 'round')}`;
   return light > 0 && `There is no verdict, because your load reached less than half of its rate in ${share}.`;
 }

@@ -1,6 +1,5 @@
-import { formatDuration } from '../../core/units.js';
+import { formatDuration, plural } from '../../core/units.js';
 import { describeErased } from '../../verdict/measure/writes/erased-writes.js';
-import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, ComparisonOutcome } from './campaign.js';
 import { listOtherAttempts } from './load-delay.js';
 import { wasJudged } from './round.js';
@@ -24,7 +23,7 @@ export function describeLosses(cell: Pick<Cell, 'rounds'>): string {
   const most = findMostLostInRepeats(cell);
   const other = most > Math.max(...losses) ? ` (and ${most} in a repeated run)` : '';
   const total = lossy.reduce((sum, lost) => sum + lost, 0);
-  return (total === 0 ? 'none' : `${total} in ${lossy.length} of ${formatCount(losses.length, 'round')}`) + other;
+  return (total === 0 ? 'none' : `${total} in ${lossy.length} of ${plural(losses.length, 'round')}`) + other;
 }
 
 /** "97 direct writes were erased (2 of 10 rounds)"; empty if none was. */
@@ -36,7 +35,7 @@ export function describeErasedWrites({ rounds }: Pick<Cell, 'rounds'>): string[]
   const all = describeErased({ count: sum('count'), ofSecondPrimary: sum('ofSecondPrimary') });
   const spanMs = Math.max(...erased.map((one) => one.spanMs ?? 0));
   const span = spanMs > 0 ? `, over up to ${formatDuration(spanMs)}` : '';
-  return [`${all} (${erased.length} of ${formatCount(judged.length, 'round')}${span})`];
+  return [`${all} (${erased.length} of ${plural(judged.length, 'round')}${span})`];
 }
 
 /** By chance, an asynchronous failover loses the last write of each writer, and the default load has ten. */

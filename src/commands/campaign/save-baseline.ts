@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
 import { writeWhole } from '../../core/output.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { adviseRounds } from './needed-rounds.js';
 import { DEFAULT_MAX_REGRESSION, type MaxRegression } from './regression.js';
 import { LEAST_FOR_COMPARISON } from './sample-size.js';
@@ -83,7 +83,7 @@ function findObstacle(
     return `a baseline needs passed and measured rounds, but ${counts.counted === 0 ? 'nothing was measured' : 'not every round passed'}`;
   const least = Math.min(runs, LEAST_FOR_COMPARISON);
   if (counts.inconclusive > 0 && cells.some((cell) => countMeasured(keepDecided(cell)) < least))
-    return `a baseline needs ${formatCount(least, 'decided round')} of each configuration, and ${counts.inconclusive} of ${counts.done} could not be decided`;
+    return `a baseline needs ${plural(least, 'decided round')} of each configuration, and ${counts.inconclusive} of ${counts.done} could not be decided`;
   // A change that is still in doubt would otherwise become the standard, step by step.
   if (comparison && comparison.outcome !== 'none' && isSameFile(file, comparison.baseline))
     return 'the campaign did not pass its comparison with that file (to accept the change, save it without --baseline)';

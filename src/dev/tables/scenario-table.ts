@@ -1,12 +1,12 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { scenariosDirectory } from '../../core/paths.js';
-import { formatDuration } from '../../core/units.js';
+import { formatDuration, plural } from '../../core/units.js';
 import { findFault } from '../../scenario/faults/registry.js';
 import { durationOf } from '../../core/interval.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { upgradeResult, type StoredResult } from '../../verdict/report/upgrade-result.js';
-import { formatWriteOutages, formatCount } from '../../verdict/report/format.js';
+import { formatWriteOutages } from '../../verdict/report/format.js';
 import { fileOfScenario, loadScenarios } from '../../scenario/file/find.js';
 import { median } from '../../core/median.js';
 import { markdownTable } from './readme-sections.js';
@@ -108,17 +108,17 @@ function findingsOf(result: RunResult, planted: boolean): string {
   const means = rejoin.ms === null || rejoin.ms < NOTICEABLE_MS ? undefined : MEANS[rejoin.means];
   return [
     ...(planted ? [`**${verdict}**, as it must`] : []),
-    ...(writes.lost > 0 ? [`${formatCount(writes.lost, 'acknowledged write')} lost`] : []),
+    ...(writes.lost > 0 ? [`${plural(writes.lost, 'acknowledged write')} lost`] : []),
     ...(splitBrain.staleWrites > 0
       ? [
-          `**${formatCount(splitBrain.staleWrites, 'stale write')}**` +
+          `**${plural(splitBrain.staleWrites, 'stale write')}**` +
             (splitBrain.dualWritableMs > 0
               ? ` for ${formatDuration(splitBrain.dualWritableMs)} with two nodes writable`
               : ''),
         ]
       : []),
     ...(misroutes.writeSessionsOnReplica > 0
-      ? [`${formatCount(misroutes.writeSessionsOnReplica, 'write session')} on replicas`]
+      ? [`${plural(misroutes.writeSessionsOnReplica, 'write session')} on replicas`]
       : []),
     ...(means === undefined || rejoin.ms === null ? [] : [`${means} in ${formatDuration(rejoin.ms)}`]),
   ].join(', ');

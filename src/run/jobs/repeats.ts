@@ -1,5 +1,5 @@
 import { BaselineError } from '../../core/errors.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import type { JobOutcome } from './job.js';
 import { findCheck } from '../../verdict/checks/index.js';
 
@@ -16,5 +16,5 @@ export function isExcusedByMachine({ result, failure }: Pick<JobOutcome, 'result
 /** The sentence of a summary that counts the repeats; none if there was no repeat. */
 export function describeRepeats(outcomes: readonly Pick<JobOutcome, 'repeatedAfter'>[]): string[] {
   const { length } = outcomes.filter(({ repeatedAfter }) => repeatedAfter !== undefined);
-  return length === 0 ? [] : [`Repeated ${formatCount(length, 'run')} that a busy machine had made inconclusive.`];
+  return length === 0 ? [] : [`Repeated ${plural(length, 'run')} that a busy machine had made inconclusive.`];
 }

@@ -1,5 +1,5 @@
 import type { Change as StackChange } from '../../cluster/topology/changes.js';
-import { formatCount } from './format.js';
+import { plural } from '../../core/units.js';
 import { coded, type Block } from './document/model.js';
 
 type Shown = Pick<StackChange, 'at' | 'was' | 'why' | 'routine' | 'option'>;
@@ -40,6 +40,6 @@ export function formatRoutineChanges(changes: Differences): string {
 export function countChanges(all: Differences = [], isUntouched = false): string {
   const changes = all.filter(({ routine }) => !routine);
   if (changes.length === 0) return '';
-  if (isUntouched) return `${formatCount(changes.length, 'line')} of your configuration not considered`;
-  return `${formatCount(changes.length, 'difference')} from your configuration`;
+  if (isUntouched) return `${plural(changes.length, 'line')} of your configuration not considered`;
+  return `${plural(changes.length, 'difference')} from your configuration`;
 }

@@ -1,10 +1,10 @@
 import { basename } from 'node:path';
 import { formatBackgroundRate } from '../measure/rejoin/background-rate.js';
 import type { DataResult } from '../measure/rejoin/data.js';
-import { formatBytes } from '../../core/units.js';
+import { formatBytes, plural } from '../../core/units.js';
 import { WORK_LABELS } from '../model/recovery-work.js';
 import type { RunResult } from '../explain/run-result.js';
-import { duration, formatCount, moment } from './format.js';
+import { duration, moment } from './format.js';
 import { footnote, numbers, type Section } from './document/model.js';
 
 type WithData = Pick<RunResult, 'data'>;
@@ -29,7 +29,7 @@ function describeBackground(background: NonNullable<DataResult['background']>): 
   const names = scripts.map((script) => basename(script)).join(', ');
   const broken = ends.length === 0 ? '' : `, interrupted ${ends.length === 1 ? 'once' : `${ends.length} times`}`;
   const reached = formatBackgroundRate(background);
-  return ` Background: ${reached}, ${formatCount(clients, 'client')}, ${names}${broken}.`;
+  return ` Background: ${reached}, ${plural(clients, 'client')}, ${names}${broken}.`;
 }
 
 /** Of each piece of recovery work: its kind, node, size, length and start. */

@@ -1,5 +1,5 @@
 import { programTitle } from '../../cluster/components/process-models.js';
-import { formatDuration, type DurationRange } from '../../core/units.js';
+import { formatDuration, plural, type DurationRange } from '../../core/units.js';
 import { formatOutages } from '../measure/outage/outage-totals.js';
 import type { RunResult } from '../explain/run-result.js';
 import { formatFates } from '../measure/writes/cancelled-commits.js';
@@ -94,11 +94,6 @@ export function count(value: number | null | undefined): string {
   return String(value).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** "1 write", "17 writes". */
-export function formatCount(value: number, one: string, many = `${one}s`): string {
-  return `${count(value)} ${value === 1 ? one : many}`;
-}
-
 /** The verdict of the check with this name; null if the scenario does not have it. */
 export function checkVerdict(result: RunResult, name: CheckName): CheckVerdict | null {
   return result.checks.find((check) => check.name === name)?.verdict ?? null;
@@ -127,7 +122,7 @@ export function isLedgerUnread({ checks }: RunResult): boolean {
 
 /** "3 commits that did not wait for the standby: 1 lost, 2 kept". */
 export function formatCancelled(counts: CancelledCounts): string {
-  return `${formatCount(counts.count, 'commit')} that did not wait for the standby: ${formatFates(counts)}`;
+  return `${plural(counts.count, 'commit')} that did not wait for the standby: ${formatFates(counts)}`;
 }
 
 /** Whether the member that was hit leads at the end, so that it has nothing to rejoin. */

@@ -2,7 +2,7 @@ import { isSince } from '../../cluster/components/patroni/versions.js';
 import type { VersionStamp } from '../../core/harness-version.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
 import type { RunResult } from '../explain/run-result.js';
-import { formatCount } from './format.js';
+import { plural } from '../../core/units.js';
 
 /** What a stored run or campaign has tested, as far as a retraction depends on it. */
 export interface Tested extends VersionStamp {
@@ -95,5 +95,5 @@ export function applyRetraction(result: RunResult): RunResult {
 export function askToRepeat(many: number, kind: 'run' | 'campaign'): string {
   return many === 1
     ? `A later release has retracted the pass of one ${kind}: repeat this ${kind}.`
-    : `A later release has retracted the passes of ${formatCount(many, kind)}: repeat them.`;
+    : `A later release has retracted the passes of ${plural(many, kind)}: repeat them.`;
 }

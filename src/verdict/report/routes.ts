@@ -1,10 +1,10 @@
-import { formatDuration } from '../../core/units.js';
+import { formatDuration, plural } from '../../core/units.js';
 import type { RouteOutcome } from '../measure/routes/route-types.js';
 import type { RunResult } from '../explain/run-result.js';
 import { footnote, type Block } from './document/model.js';
 import type { Column } from './html/parts.js';
 import { routesPicture } from './svg/routes.js';
-import { count, duration, formatCount, formatOutage, range, tenths } from './format.js';
+import { count, duration, formatOutage, range, tenths } from './format.js';
 import { formatLength } from './lower-bounds.js';
 import { findRouteEnd, findReadEnd } from '../explain/outage-end.js';
 
@@ -113,6 +113,6 @@ function formatErrors({ errors, misroutes }: RouteOutcome): string {
   const codes = Object.entries(errors).sort(([, a], [, b]) => b - a);
   const shown = codes.slice(0, MOST_CODES).map(([code, times]) => `${count(times)} ${code}`);
   if (codes.length > MOST_CODES) shown.push(`${codes.length - MOST_CODES} other codes`);
-  if (misroutes > 0) shown.push(formatCount(misroutes, 'misroute'));
+  if (misroutes > 0) shown.push(plural(misroutes, 'misroute'));
   return shown.length === 0 ? 'none' : shown.join(', ');
 }

@@ -2,7 +2,8 @@ import { describeFault } from '../measure/describe-fault.js';
 import type { RunResult } from '../explain/run-result.js';
 import { countChanges, formatRoutineChanges, tabulateChanges } from './changes.js';
 import { coded, soft, type Block, type Section } from './document/model.js';
-import { count, describeMachine, duration, formatCount } from './format.js';
+import { plural } from '../../core/units.js';
+import { count, describeMachine, duration } from './format.js';
 import type { FaultSummary } from '../measure/results.js';
 
 /** The settings and faults in force during the run, and the health of the harness itself. */
@@ -31,7 +32,7 @@ function describeHarness(result: RunResult): Block {
   const machine = describeMachine(result);
   const phases = Object.entries(phasesMs).map(([phase, ms]) => `${phase} ${duration(ms)}`);
   return [
-    `At most ${duration(maxLoopDelayMs)} late; ${formatCount(gaps, 'gap')} in what was observed; ` +
+    `At most ${duration(maxLoopDelayMs)} late; ${plural(gaps, 'gap')} in what was observed; ` +
       `${count(skippedAttempts)} attempts not made.`,
     connections &&
       `At most ${connections.held} connections of its own, ${connections.newPerSecond} new ones a second at one node` +

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { stringify } from 'yaml';
 import { upgradeResult, type StoredResult } from '../../../verdict/report/upgrade-result.js';
-import { formatCount } from '../../../verdict/report/format.js';
+import { plural } from '../../../core/units.js';
 import { createRunDirectory } from '../../../run/output/directory.js';
 import type { Executor, Job, JobListener } from '../../../run/jobs/job.js';
 import type { LocalOptions } from '../../../run/jobs/local.js';
@@ -30,7 +30,7 @@ export function withQueueExecutor<T>(
       },
     });
     if (runs > 0 && (options.queue !== undefined || options.swarm))
-      context.log(`${formatCount(runs, 'run')} in ${formatCount(Math.ceil(spentMs / 60_000), 'machine minute')}`);
+      context.log(`${plural(runs, 'run')} in ${plural(Math.ceil(spentMs / 60_000), 'machine minute')}`);
     return result;
   });
 }

@@ -9,7 +9,7 @@ import { holdRound } from './hold.js';
 import { startWorkers, type LocalWorkers } from './local-workers.js';
 import { startQueueServer } from './queue-server.js';
 import { RoundQueue } from './round-queue.js';
-import { formatCount } from '../../../verdict/report/format.js';
+import { plural } from '../../../core/units.js';
 import { provideImages, type ImageNeeds } from '../../../infra/setup/stack-images.js';
 import { sweep } from '../../../run/stack/prepare-engine.js';
 import { EnvironmentError } from '../../../core/errors.js';
@@ -102,7 +102,7 @@ async function openShared(
   const queue = await openQueue(address, cleanup);
   cleanup.add('the lock of this command', holdRound(address, coordinator));
   const removed = await removeAbandoned(queue, () => abandonedRuns(address), { signal });
-  if (removed > 0) log(`removed from the queue what a killed command had left: ${formatCount(removed, 'run')}`);
+  if (removed > 0) log(`removed from the queue what a killed command had left: ${plural(removed, 'run')}`);
   return queue;
 }
 

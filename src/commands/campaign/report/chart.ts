@@ -1,6 +1,5 @@
-import { formatBound } from '../../../core/units.js';
+import { formatBound, plural } from '../../../core/units.js';
 import { encodePath, type Block } from '../../../verdict/report/document/model.js';
-import { formatCount } from '../../../verdict/report/format.js';
 import { markup, NOTHING, type Markup } from '../../../verdict/report/html/escape.js';
 import { formatLength } from '../../../verdict/report/lower-bounds.js';
 import { ticksOf } from '../../../verdict/report/shape/window.js';
@@ -97,7 +96,7 @@ height="${BAR_HEIGHT}"><title>${PART_LABELS[part.name]}: ${formatLength(part.ms,
     worstMs !== undefined && formatWorstCase(worstMs),
     limitMs !== undefined && `limit ${formatBound(limitMs)}`,
   ];
-  const about = main === 'harmlessCut' ? MEASURE_LABELS[main] : formatCount(dots.length, 'round');
+  const about = main === 'harmlessCut' ? MEASURE_LABELS[main] : plural(dots.length, 'round');
   return markup`<div class="row"><div class="name"><b>${title}</b><small>${about}</small></div>${picture}
 <div class="value"><b>${median}</b>${remarks.map((text) => (text ? markup`<small>${text}</small>` : NOTHING))}</div></div>
 `;

@@ -1,6 +1,6 @@
-import { formatBound, formatDuration } from '../../../core/units.js';
+import { formatBound, formatDuration, plural } from '../../../core/units.js';
 import type { Measurement } from '../../../verdict/report/document/model.js';
-import { duration, formatCount } from '../../../verdict/report/format.js';
+import { duration } from '../../../verdict/report/format.js';
 import { formatLength } from '../../../verdict/report/lower-bounds.js';
 import { nameCheck } from '../../../verdict/checks/index.js';
 import { nameTestLoad } from '../../../verdict/report/result/data-rows.js';
@@ -76,7 +76,7 @@ function findLimit(cell: Cell, check: string): CampaignLimit | undefined {
 }
 
 function formatShare({ verdict, rounds, of }: CampaignLimit, missed = 'missed'): string {
-  return `${verdict === 'fail' ? missed : 'undecided'} in ${rounds} of ${formatCount(of, 'round')}`;
+  return `${verdict === 'fail' ? missed : 'undecided'} in ${rounds} of ${plural(of, 'round')}`;
 }
 
 /** With several entries, the chart has their figures. */
@@ -121,7 +121,7 @@ function measureSplitBrain({ cell }: Entry): Measurement[] {
   if (!found) return [];
   const stale = cell.rounds.filter(({ staleWrites }) => staleWrites > 0);
   const total = stale.reduce((sum, { staleWrites }) => sum + staleWrites, 0);
-  const seen = `${formatCount(total, 'stale write')} in ${stale.length} of ${formatCount(found.of, 'round')}`;
+  const seen = `${plural(total, 'stale write')} in ${stale.length} of ${plural(found.of, 'round')}`;
   const text = total > 0 ? seen : found.verdict === 'pass' ? 'none' : formatShare(found);
   return [{ name: nameCheck(found.check), verdict: found.verdict, text }];
 }

@@ -1,4 +1,4 @@
-import { formatCount } from '../../../verdict/report/format.js';
+import { plural } from '../../../core/units.js';
 import type { CampaignResult, Counts } from '../campaign.js';
 import { formatCounts } from '../format-measures.js';
 
@@ -32,9 +32,9 @@ export function listCaveats({ counts: { confirmations }, cells, schedule, effect
   const replaced = cells.flatMap(({ rounds }) => rounds).filter((round) => round.replaced?.length).length;
   const repeats = [
     replaced > 0 &&
-      `Load on the machine disturbed ${formatCount(replaced, 'round')}, so ${replaced === 1 ? 'it was' : 'they were'} run again.`,
+      `Load on the machine disturbed ${plural(replaced, 'round')}, so ${replaced === 1 ? 'it was' : 'they were'} run again.`,
     confirmations > 0 &&
-      `${formatCount(confirmations, 'further round')} checked whether the busy machine had caused a bad result.`,
+      `${plural(confirmations, 'further round')} checked whether the busy machine had caused a bad result.`,
   ].filter((text) => text !== false);
   const unbalanced =
     'This campaign began with an earlier release, which may have run one setting after the other. A change in the ' +

@@ -3,7 +3,8 @@ import { formatStamp } from '../../../core/harness-version.js';
 import { formatList } from '../../../core/words.js';
 import { clusterSection } from '../../../verdict/report/cluster-section.js';
 import type { Block, Row, Section } from '../../../verdict/report/document/model.js';
-import { formatCount, formatDate, formatProfile, formatVersions } from '../../../verdict/report/format.js';
+import { plural } from '../../../core/units.js';
+import { formatDate, formatProfile, formatVersions } from '../../../verdict/report/format.js';
 import { label } from '../../../verdict/report/result/lines.js';
 import type { Setup } from '../campaign.js';
 import { nameCell } from '../names.js';
@@ -38,8 +39,8 @@ function nameFiles({ campaign, cell }: Entry): string {
 function describeCluster({ cell: { setup, settings, chosen } }: Entry): string {
   return [
     setup?.scope !== undefined && `a copy of ${setup.scope} in containers`,
-    setup && formatCount(setup.nodes, 'Patroni node'),
-    setup?.dcs && formatCount(setup.dcs.members, `${setup.dcs.title} member`),
+    setup && plural(setup.nodes, 'Patroni node'),
+    setup?.dcs && plural(setup.dcs.members, `${setup.dcs.title} member`),
     // The matrix has named it already.
     !('synchronousMode' in chosen) && `synchronous_mode ${settings['synchronousMode'] ? 'on' : 'off'}`,
   ]
@@ -84,7 +85,7 @@ export function describeContext(entries: readonly Entry[]): string {
   const parts = [
     campaigns.slice(0, 1).map(({ startedAt }) => formatDate(startedAt)),
     campaigns.flatMap(({ versions }) => (versions ? formatVersions(versions).split(' · ') : [])),
-    campaigns.map(({ cores }) => formatCount(cores, 'core')),
+    campaigns.map(({ cores }) => plural(cores, 'core')),
     campaigns.flatMap(formatStamp),
   ];
   return [...new Set(parts.flat())].join(' · ');

@@ -1,10 +1,9 @@
 import { median } from '../../../core/median.js';
-import { formatBytes } from '../../../core/units.js';
+import { formatBytes, plural } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
 import { formatBackgroundRate } from '../../../verdict/measure/rejoin/background-rate.js';
 import { WORK_LABELS } from '../../../verdict/model/recovery-work.js';
 import { small, type Block, type Row } from '../../../verdict/report/document/model.js';
-import { formatCount } from '../../../verdict/report/format.js';
 import { formatWork, isSubstantial, pickLongest } from '../../../verdict/report/result/data-rows.js';
 import { inReport, onScreen } from '../../../verdict/report/result/lines.js';
 import type { Campaign, Cell, Round } from '../campaign.js';
@@ -91,9 +90,9 @@ function describeAmchecks(rounds: readonly Data[]): string | undefined {
   const checked = rounds.flatMap(({ amcheck }) => (amcheck ? [amcheck] : []));
   const damaged = checked.filter((nodes) => nodes.some((node) => node.damaged.length > 0)).length;
   const open = checked.filter((nodes) => nodes.some(({ unchecked }) => unchecked !== undefined)).length;
-  if (damaged > 0) return `damage in ${formatCount(damaged, 'round')}`;
-  if (open > 0) return `could not run in ${formatCount(open, 'round')}`;
-  return checked.length > 0 ? `no damage in ${formatCount(checked.length, 'round')}` : undefined;
+  if (damaged > 0) return `damage in ${plural(damaged, 'round')}`;
+  if (open > 0) return `could not run in ${plural(open, 'round')}`;
+  return checked.length > 0 ? `no damage in ${plural(checked.length, 'round')}` : undefined;
 }
 
 function describeStep(step: Step, of: number): string {

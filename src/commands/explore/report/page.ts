@@ -8,7 +8,8 @@ import {
   type Row,
   type Section,
 } from '../../../verdict/report/document/model.js';
-import { formatCount, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { plural } from '../../../core/units.js';
+import { formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import type { ExploreResult, Failure } from '../result.js';
 
 export function minutes(ms: number): string {
@@ -17,8 +18,8 @@ export function minutes(ms: number): string {
 
 export function headlineOf({ failures, search, verdict, isComplete }: ExploreResult): string {
   if (search === null) return `the run fails the check ${failures[0]?.check ?? ''}`;
-  const runs = `${formatCount(search.scenarios, 'scenario')} in ${minutes(search.spentMs)}${isComplete ? '' : ' so far'}`;
-  if (failures.length > 0) return `${formatCount(failures.length, 'failure')} among ${runs}`;
+  const runs = `${plural(search.scenarios, 'scenario')} in ${minutes(search.spentMs)}${isComplete ? '' : ' so far'}`;
+  if (failures.length > 0) return `${plural(failures.length, 'failure')} among ${runs}`;
   const unclear = search.scenarios - search.conclusive;
   const told = unclear === 0 ? runs : `${search.conclusive} of ${runs}; ${unclear} inconclusive`;
   return verdict === 'pass'
@@ -28,7 +29,7 @@ export function headlineOf({ failures, search, verdict, isComplete }: ExploreRes
 
 export function describeSubject(result: ExploreResult): string {
   const { versions, seed, search, repeats } = result;
-  const repeated = repeats > 0 && `${formatCount(repeats, 'run')} repeated on a busy machine`;
+  const repeated = repeats > 0 && `${plural(repeats, 'run')} repeated on a busy machine`;
   return [versions && formatVersions(versions), search && `seed ${seed}`, repeated, ...formatStamp(result)]
     .filter(Boolean)
     .join(' · ');
@@ -42,7 +43,7 @@ export function describeCoverage({ coverage }: NonNullable<ExploreResult['search
 /** "3 runs (strict, sync)" */
 function describeRuns({ runs }: Failure): string {
   const modes = [...new Set(runs.map(({ replication }) => replication).filter(Boolean))];
-  return `${formatCount(runs.length, 'run')}${modes.length > 0 ? ` (${modes.join(', ')})` : ''}`;
+  return `${plural(runs.length, 'run')}${modes.length > 0 ? ` (${modes.join(', ')})` : ''}`;
 }
 
 const ENDS = {

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { shownPath } from '../../../core/shown-path.js';
 import { strong, type Row } from '../../../verdict/report/document/model.js';
 import { joinGroups, toLines, type Screen } from '../../../verdict/report/document/terminal.js';
-import { formatCount, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { plural } from '../../../core/units.js';
+import { VERDICT_LABELS } from '../../../verdict/report/format.js';
 import { clip } from '../../../verdict/report/terminal/text.js';
 import type { ExploreResult } from '../result.js';
 import { describeCoverage, describeSubject, failureSections, headlineOf } from './page.js';
@@ -16,11 +17,8 @@ export function renderTerminal(
   const path = (name: string): string => shownPath(join(directory, name));
   const rows: Row[] = [
     ['hazards', hazards.map(({ name, runs }) => `${name} (${runs})`).join(', ')],
-    ...knownBugs.map(({ text, runs }): Row => ['known bug', runs > 0 && `${formatCount(runs, 'run')}: ${text}`]),
-    [
-      'unclear',
-      unclear.map(({ runs, cause }) => clip(`${formatCount(runs.length, 'run')}: ${cause}`, screen.width - 12)),
-    ],
+    ...knownBugs.map(({ text, runs }): Row => ['known bug', runs > 0 && `${plural(runs, 'run')}: ${text}`]),
+    ['unclear', unclear.map(({ runs, cause }) => clip(`${plural(runs.length, 'run')}: ${cause}`, screen.width - 12))],
     ['coverage', search ? describeCoverage(search) : ''],
     ['tested', describeSubject(result)],
   ];

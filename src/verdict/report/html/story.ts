@@ -4,7 +4,8 @@ import { describeEvent } from '../describe.js';
 import { byTime, newsFilter } from '../shape/event-filter.js';
 import { shownFailovers } from '../shape/failovers.js';
 import { milestonesSeen } from '../shape/milestones-and-phases.js';
-import { MILESTONE_LABELS, moment, formatCount } from '../format.js';
+import { plural } from '../../../core/units.js';
+import { MILESTONE_LABELS, moment } from '../format.js';
 import { markup, NOTHING, type Markup } from './escape.js';
 import { locateLog } from '../node-names.js';
 
@@ -63,7 +64,7 @@ function parts(before: readonly Line[], core: readonly Line[], after: readonly L
   return markup`${folded('before', before)}${logTable(kept)}
 ${
   more > 0
-    ? markup`<p class="soft">${formatCount(more, 'more line')} between them in
+    ? markup`<p class="soft">${plural(more, 'more line')} between them in
 history.ndjson.</p>`
     : NOTHING
 }${folded('after', after)}`;
@@ -74,7 +75,7 @@ function folded(when: 'before' | 'after', lines: readonly Line[]): Markup {
   const kept = when === 'before' ? lines.slice(-MOST_FOLDED) : lines.slice(0, MOST_FOLDED);
   const said = when === 'before' ? 'before the first milestone' : 'after the last milestone';
   const all = kept.length < lines.length ? `, the nearest ${kept.length} of them` : '';
-  return markup`<details><summary>${formatCount(lines.length, 'line')}
+  return markup`<details><summary>${plural(lines.length, 'line')}
 ${said}${all}</summary>${logTable(kept)}</details>
 `;
 }

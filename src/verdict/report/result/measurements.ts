@@ -12,7 +12,8 @@ import {
   formatLeaders,
   formatReadOutage,
 } from '../format.js';
-import { formatCount, isLedgerOpen, leadsAgain, sawTooLittle, wasPromotedAgain } from '../format.js';
+import { plural } from '../../../core/units.js';
+import { isLedgerOpen, leadsAgain, sawTooLittle, wasPromotedAgain } from '../format.js';
 import { isLimit, listNodeQuotes } from '../limits.js';
 import { describeRoute } from '../../measure/routes/describe-route.js';
 import { describeErased } from '../../measure/writes/erased-writes.js';
@@ -192,7 +193,7 @@ function measureSplitBrain(result: RunResult): Measurement | undefined {
   const { splitBrain, checks, writes } = result;
   const row = judgeBy(result, 'stale-writes');
   if (splitBrain.staleWrites > 0)
-    return { ...row, text: `${formatCount(splitBrain.staleWrites, 'stale write')}, ${describeDual(splitBrain)}` };
+    return { ...row, text: `${plural(splitBrain.staleWrites, 'stale write')}, ${describeDual(splitBrain)}` };
   if (writes.acknowledged === 0 || !checks.some(({ name }) => hasTag(name, 'split-brain'))) return undefined;
   const none = splitBrain.provokedWrites ? 'none; only our own probes reached the promoted replica' : 'none';
   return { ...row, text: sawTooLittle(result) ? 'unknown' : none, limit: undefined };

@@ -1,7 +1,8 @@
 import { formatStamp, type VersionStamp } from '../../../core/harness-version.js';
 import { coded, numbers, small, soft, strong, verdictMark } from '../document/model.js';
 import type { Block, Card, Document, Section, Span } from '../document/model.js';
-import { count, duration, formatCount, formatVersions, VERDICT_LABELS } from '../format.js';
+import { plural } from '../../../core/units.js';
+import { count, duration, formatVersions, VERDICT_LABELS } from '../format.js';
 import { listServiceChecklists } from '../service-checklist.js';
 import { TREND_STYLE } from '../trend/chart.js';
 import { drawSeries, labelIndex, listNewestCampaigns } from '../trend/section.js';
@@ -50,9 +51,9 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}, top
   const badge = labelIndex(verdict, series);
   const results = rows.map(({ result }) => result);
   const scopes = new Set(results.flatMap(({ scope }) => (scope === undefined ? [] : `a copy of ${scope}`)));
-  const name = isAcceptanceTest(results) ? `Patroni acceptance test, ${formatCount(rows.length, 'run')}` : '';
+  const name = isAcceptanceTest(results) ? `Patroni acceptance test, ${plural(rows.length, 'run')}` : '';
   return {
-    title: `${badge.label} ${name || (rows.length === 0 && series.length > 0 ? 'campaigns' : formatCount(rows.length, 'run'))}`,
+    title: `${badge.label} ${name || (rows.length === 0 && series.length > 0 ? 'campaigns' : plural(rows.length, 'run'))}`,
     verdict: badge,
     subject: [
       name && [strong(name), ' '],
@@ -96,7 +97,7 @@ function listPromises(rows: readonly Row[]): Block {
 function cards(index: RunIndex): Card[] {
   const { acknowledged, lost, lostBeyond, stale, staleBeyond, longest, ...more } = totals(index);
   const { erased, hasOpenOutage, unmeasured, durationMs } = more;
-  const ofErased = erased > 0 ? `; ${formatCount(erased, 'direct write')} erased` : '';
+  const ofErased = erased > 0 ? `; ${plural(erased, 'direct write')} erased` : '';
   const runs = index.rows.filter(({ isPlanted }) => !isPlanted);
   const apart = runs.length < index.rows.length ? ', without the planted bugs' : '';
   const measured = formatLength(longest?.ms, hasOpenOutage);
@@ -109,7 +110,7 @@ function cards(index: RunIndex): Card[] {
       note: [
         longest?.scenario,
         longest?.worst && `${CALCULATED}; ${measured} measured`,
-        unmeasured > 0 && `not measured in ${formatCount(unmeasured, 'run')}`,
+        unmeasured > 0 && `not measured in ${plural(unmeasured, 'run')}`,
       ]
         .filter(Boolean)
         .join('; '),
@@ -127,7 +128,7 @@ function formatPassed(rows: readonly Row[]): string {
 
 /** A sum that is bad only if some runs are `beyond` what their scenarios allow. */
 function beyondCard(name: string, value: number, beyond: number, note: string): Card {
-  const bounds = beyond === 0 ? 'within bounds' : `beyond bounds in ${formatCount(beyond, 'run')}`;
+  const bounds = beyond === 0 ? 'within bounds' : `beyond bounds in ${plural(beyond, 'run')}`;
   const tone = beyond > 0 ? 'fail' : undefined;
   return { name, value: count(value), note: value === 0 ? note : `${note}, ${bounds}`, tone };
 }

@@ -1,11 +1,11 @@
 import { hasTag } from '../../checks/index.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { small, type Block, type Section, type Span } from '../document/model.js';
+import { plural } from '../../../core/units.js';
 import {
   CHECK_MARK,
   describeAbsence,
   describeMeans,
-  formatCount,
   formatOutage,
   formatReadOutage,
   wasPromotedAgain,
@@ -50,7 +50,7 @@ const COLUMNS: readonly PromiseColumn[] = [
     shortTitle: 'split',
     pickChecks: ({ checks }) => checks.filter(({ name }) => hasTag(name, 'split-brain')),
     describe: ({ splitBrain: { staleWrites } }, verdict) =>
-      staleWrites > 0 ? formatCount(staleWrites, 'write') : verdict === 'pass' ? 'none' : 'unknown',
+      staleWrites > 0 ? plural(staleWrites, 'write') : verdict === 'pass' ? 'none' : 'unknown',
   },
   {
     title: 'old leader',

@@ -1,5 +1,6 @@
 import type { RunResult } from '../../explain/run-result.js';
-import { checkVerdict, count, duration, formatCount, formatVersions } from '../format.js';
+import { plural } from '../../../core/units.js';
+import { checkVerdict, count, duration, formatVersions } from '../format.js';
 import { askToRepeat } from '../retracted.js';
 import { describeCampaigns } from '../trend/section.js';
 import type { Row, RunIndex } from './run-index.js';
@@ -30,7 +31,7 @@ function passedSentence(rows: readonly Row[]): string {
     const many = rows.filter(({ result }) => result.verdict === verdict).length;
     return many === 0 ? [] : [`${count(many)} ${verdict}`];
   });
-  return `${count(passed)} of ${formatCount(rows.length, 'run')} passed: ${others.join(', ')}.`;
+  return `${count(passed)} of ${plural(rows.length, 'run')} passed: ${others.join(', ')}.`;
 }
 
 /** Whether a run passed on a restart that the user's files do not show. */
@@ -41,7 +42,7 @@ export function isPassAssumed({ result }: Row): boolean {
 function describeAssumed(rows: readonly Row[]): string {
   const { length } = rows.filter(isPassAssumed);
   if (length === 0) return '';
-  return `${formatCount(length, 'pass assumes', 'passes assume')} that a killed program is restarted.`;
+  return `${plural(length, 'pass assumes', 'passes assume')} that a killed program is restarted.`;
 }
 
 function describeRetracted(rows: readonly Row[]): string {
@@ -52,11 +53,11 @@ function describeRetracted(rows: readonly Row[]): string {
 function plantedSentence(rows: readonly Row[]): string {
   if (rows.length === 0) return '';
   const found = rows.filter(({ isAsExpected }) => isAsExpected).length;
-  return `${count(found)} of ${formatCount(rows.length, 'planted bug')} found.`;
+  return `${count(found)} of ${plural(rows.length, 'planted bug')} found.`;
 }
 
 function unreadableSentence(many: number): string {
-  return many === 0 ? '' : `${formatCount(many, 'run directory', 'run directories')} could not be read.`;
+  return many === 0 ? '' : `${plural(many, 'run directory', 'run directories')} could not be read.`;
 }
 
 export interface Totals {
@@ -150,7 +151,7 @@ const GIB = 1024 ** 3;
 function describeHost({ host }: RunResult): string {
   if (!host) return 'unknown';
   const { name, cores, memoryBytes, architecture, docker } = host;
-  const size = `${formatCount(cores, 'core')}, ${(memoryBytes / GIB).toFixed(1)} GiB`;
+  const size = `${plural(cores, 'core')}, ${(memoryBytes / GIB).toFixed(1)} GiB`;
   return `${name === undefined ? '' : `${name}: `}${size}, ${architecture}, Docker ${docker}`;
 }
 
@@ -159,9 +160,9 @@ function describeSaturation(results: readonly RunResult[]): string {
   if (measured.length === 0) return 'not measured';
   const saturated = measured.filter(({ spells }) => spells.length > 0);
   const unknown = measured.filter(({ doubtfulSpells = [] }) => doubtfulSpells.length > 0);
-  if (saturated.length === 0) return unknown.length === 0 ? 'yes' : `unknown in ${formatCount(unknown.length, 'run')}`;
+  if (saturated.length === 0) return unknown.length === 0 ? 'yes' : `unknown in ${plural(unknown.length, 'run')}`;
   const ms = saturated.flatMap(({ spells }) => spells).reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
-  return `not in ${formatCount(saturated.length, 'run')}, for ${duration(ms)} in all`;
+  return `not in ${plural(saturated.length, 'run')}, for ${duration(ms)} in all`;
 }
 
 /** The start of the first run and the end of the last: "2026-01-01 12:00 UTC" or "2026-01-01 12:00 – 12:40 UTC". */
@@ -192,7 +193,7 @@ export function describeEarlier({ rows }: RunIndex): string {
   if (rows.some((row) => row.stands && row.earlier.length > 0)) return 'A failed run counts even if its repeat passed.';
   const verb = earlier.length === 1 ? 'does' : 'do';
   return (
-    `Of several runs of a scenario with the same configuration, limits and versions, the newest counts: ${formatCount(earlier.length, 'earlier run')} ${verb} not ` +
+    `Of several runs of a scenario with the same configuration, limits and versions, the newest counts: ${plural(earlier.length, 'earlier run')} ${verb} not ` +
     `(${counts.join(', ')}).`
   );
 }

@@ -1,6 +1,7 @@
 import { stampVersion, type VersionStamp } from '../../../core/harness-version.js';
 import type { RunResult } from '../../explain/run-result.js';
-import { formatCount, VERDICT_LABELS } from '../format.js';
+import { plural } from '../../../core/units.js';
+import { VERDICT_LABELS } from '../format.js';
 import { lostCell, outageCell, staleCell, type Cell } from '../run-index/cells.js';
 import type { FoundRun } from '../run-index/run-index.js';
 import { findRouteEnd } from '../../explain/outage-end.js';
@@ -101,10 +102,9 @@ export function headlineOf({ suites, rows }: SuiteMatrix): string {
   const runs = rows.flatMap((row) => row.runs).filter((run) => run !== null);
   const passed = runs.filter(({ run }) => run.result.verdict === 'pass').length;
   const different = rows.filter((row) => row.runs.some((run) => run?.facts.some(({ changed }) => changed))).length;
-  const differ =
-    different === 0 ? 'no scenario differs' : formatCount(different, 'scenario differs', 'scenarios differ');
+  const differ = different === 0 ? 'no scenario differs' : plural(different, 'scenario differs', 'scenarios differ');
   const compared = suites.length > 1 ? `; ${differ} between them` : '';
-  return `${passed} of ${runs.length} runs passed on ${formatCount(suites.length, 'Debian release')}${compared}.`;
+  return `${passed} of ${runs.length} runs passed on ${plural(suites.length, 'Debian release')}${compared}.`;
 }
 
 /** The matrix as data, for `--json`. */

@@ -2,7 +2,8 @@ import { formatList } from '../../../core/words.js';
 import type { Verdict } from '../../checks/result.js';
 import { coded, footnote, numbers, small, soft, verdictMark } from '../document/model.js';
 import type { Block, Section, Span, Table } from '../document/model.js';
-import { count, formatCount, formatVersions, VERDICT_LABELS } from '../format.js';
+import { plural } from '../../../core/units.js';
+import { count, formatVersions, VERDICT_LABELS } from '../format.js';
 import { Markup } from '../html/escape.js';
 import { inReport } from '../result/lines.js';
 import { askToRepeat } from '../retracted.js';
@@ -84,7 +85,7 @@ export function drawSeries(
       points.length > 1 && new Markup(() => drawTrend(points)),
       tabulate(rows.slice(0, OPEN_ROWS)),
       {
-        title: formatCount(older.length, 'older campaign'),
+        title: plural(older.length, 'older campaign'),
         foldedIn: ['html', 'markdown', 'terminal'],
         blocks: tabulate(older),
       },
