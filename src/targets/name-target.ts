@@ -1,7 +1,6 @@
 import type { FoundProject, NamedTarget, Target, TargetOptions, ClusterFinder } from './shared/target.js';
 import { readDsn } from './shared/dsn.js';
 import { readVia } from './shared/via.js';
-import { withPresentNames } from './shared/dcs-users.js';
 import { parseMap } from './shared/map-option.js';
 import { namesPlace, NO_CONSENT, refuseIdleOptions } from './place.js';
 import { formatFlags } from '../core/shell.js';
@@ -16,8 +15,7 @@ export function nameTarget(options: TargetOptions, rows: readonly Target[] = [])
   refuseIdleOptions(options, 'break');
   if (!namesPlace(options)) return undefined;
   const { login, shown } = options.dsn === undefined ? {} : readDsn(options.dsn);
-  const { allowFaultsOn = [], map = [] } = options;
-  const consent = withPresentNames(allowFaultsOn);
+  const { allowFaultsOn: consent = [], map = [] } = options;
   const way = readVia(options.via ?? [], { map: parseMap(map), login });
   const printed = { ...options, dsn: shown };
   const given = { options: wordsOf({ ...printed, ...NO_CONSENT }), consent, login, ...way };

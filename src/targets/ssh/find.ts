@@ -32,7 +32,6 @@ import type { DrillHost } from './hosts.js';
 import type { FoundProject, GivenAccess } from '../shared/target.js';
 import { identify } from '../shared/identity.js';
 import { onHosts } from './effects.js';
-import { resolveCitusGroups } from '../shared/dcs-users.js';
 import { parseRunLabel } from '../../infra/docker/labels.js';
 
 /** What the command line says of a cluster on hosts. */
@@ -106,7 +105,7 @@ async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<Fou
       `${name} may serve others too: ${dcs.whyUnlisted ?? 'one on these hosts is not a member of this DCS'}`,
     ]),
   );
-  const consent = [...named.consent, ...resolveCitusGroups(dcs.keys ?? [], keys, named.consent)];
+  const { consent } = named;
   const sharers = others.filter((name) => !whyAsked.has(name));
   const description = describeProject(
     { name: scope, file: '', options: named.options },

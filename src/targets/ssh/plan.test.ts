@@ -7,7 +7,7 @@ import type { Patroni } from '../inspect/patroni.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { describeProject } from '../find/describe.js';
-import { otherUsers, resolveCitusGroups, withPresentNames } from '../shared/dcs-users.js';
+import { otherUsers } from '../shared/dcs-users.js';
 import { findDcs } from './dcs.js';
 import { dryRunOf, formatDryRun } from '../shared/dry-run.js';
 import type { DrillHost } from './hosts.js';
@@ -174,19 +174,7 @@ describe('others in the same DCS', () => {
     expect(otherUsers(ours, { scope: 'staging' })).toEqual([]);
     expect(otherUsers([...ours, ...theirs], { scope: 'staging' })).toEqual(['db/staging', 'kubernetes', 'staging2']);
     const citus = ['/service/shards/0/leader', '/service/shards/1/members/a', '/service/15/leader', 'compact_rev_key'];
-    expect(withPresentNames(['staging', 'registry', 'compact_rev_key'])).toContain('kubernetes');
-    expect(withPresentNames(['staging'])).toEqual(['staging']);
     expect(otherUsers(citus, { scope: 'staging' })).toEqual(['15', 'kubernetes', 'shards']);
-  });
-
-  it.each([
-    ['0,1', [], ['shards']],
-    ['0', [], []],
-    ['0,1', ['/service/1/leader'], []],
-    ['0,1', ['/service/more/0/leader'], []],
-  ])('take the Citus groups %s beside %j for %j', (consent, more, names) => {
-    const keys = ['/service/shards/0/leader', '/service/shards/1/members/a', ...more];
-    expect(resolveCitusGroups(keys, { scope: 'staging' }, consent.split(','))).toEqual(names);
   });
 });
 
