@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { UsageError } from './errors.js';
 import { shownPath } from './shown-path.js';
+import { UNSTAMPED_INDEXES } from './upgrade-index.js';
 
 /** The first line of an index, by which a later command knows it as ours. */
 export const INDEX_STAMP = '<!-- patroni-chaos index: the next run or report replaces this file -->\n';
@@ -11,15 +12,7 @@ const SHAPES = {
   'SARIF file': [/^\{\s*"\$schema": "[^"]*sarif[^]*"driver": \{\s*"name": "patroni-chaos"/],
   baseline: [/^\{[^]*"kind":\s*"campaign"/],
   'stack file': [/^# Written by: patroni-chaos import/m],
-  // Up to 0.15.0 there was no stamp. Those indexes, of runs or of a matrix, are known by their fixed parts.
-  index: [
-    new RegExp(`^${RegExp.escape(INDEX_STAMP)}`),
-    /^<!doctype html>\n.*\n.*\n<title>[A-Z]+ (?:campaigns|(?:Patroni acceptance test, )?[\d,]+ runs?) – patroni-chaos</,
-    /^<!doctype html>\n.*\n.*\n<title>.* – patroni-chaos<[^]*<section id="suites">/,
-    /^## .*\n\n.*patroni-chaos \d.*\n[^]*\n<details><summary>Versions and machine<\/summary>\n/,
-    /^## .*\n\n.*patroni-chaos \d.*\n\n### (?:Did not pass|Campaigns|Newest campaigns?)\n/,
-    /^## .*\n\n### By Debian release\n[^]*\n<sub>patroni-chaos \d.*<\/sub>\n$/,
-  ],
+  index: [new RegExp(`^${RegExp.escape(INDEX_STAMP)}`), ...UNSTAMPED_INDEXES],
 };
 /** None of ours is larger. */
 const MOST_BYTES = 256 * 1024 * 1024;

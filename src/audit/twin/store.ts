@@ -11,7 +11,6 @@ import type { RunResult } from '../../verdict/explain/run-result.js';
 import { applyRetraction } from '../../verdict/report/retracted.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
-import { FORMER_NAMES, upgradeName } from '../../scenario/file/former-names.js';
 import type { FoundRun } from '../../verdict/report/run-index/run-index.js';
 import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../../run/output/directory.js';
 import type { Stack } from '../../deployment/input/input.js';
@@ -29,6 +28,7 @@ import { DRIFT_FILE, DRIFT_SCRIPT } from '../../run/rehearsal/script/drift-step.
 import { RUNBOOK_PATCH, RUNBOOK_SCRIPT } from '../../run/rehearsal/script/site.js';
 import { maskScenario } from '../../scenario/file/mask.js';
 import type { Objectives } from '../../rules/rule.js';
+import { comparable, listFormerKeys, settingsIn, upgradeNames } from './upgrade.js';
 
 /** A run in the directory of an audit. */
 export interface KeptRun {
@@ -106,11 +106,10 @@ export class AuditStore {
     return makeRunDirectory(join(this.path, this.runOf(key, this.countRuns(key) + 1)));
   }
 
-  /** All runs of a key, in order of time. An earlier release stored them under the failure's former name. */
+  /** All runs of a key, in order of time. */
   async keptRuns(key: string): Promise<KeptRun[]> {
-    const former = [...FORMER_NAMES].flatMap(([was, now]) => (now === key ? was : []));
     const kept: KeptRun[] = [];
-    for (const name of [...former, key])
+    for (const name of [...listFormerKeys(key), key])
       for (let number = 1; number <= this.countRuns(name); number += 1) {
         const run = this.runOf(name, number);
         const result = await readRun(join(this.path, run), () => storedLimits(this.path));
@@ -163,29 +162,6 @@ export function storedResult(directory: string, command: AuditCommand): AuditRes
   } catch {
     return undefined;
   }
-}
-
-/** Gives the drills of a stored result the names of their scenarios. */
-function upgradeNames(key: string, value: unknown): unknown {
-  const isName = key === 'name' || key === 'drill' || /^\d+$/.test(key);
-  return isName && typeof value === 'string' ? upgradeName(value) : value;
-}
-
-/** Without the timers of etcd, which a game day knows only if it could read the files, and earlier ones never did. */
-function settingsIn(stack: string): object {
-  return { ...(parse(stack) as Stack).settings, etcdElectionMs: undefined, etcdHeartbeatMs: undefined };
-}
-
-/** An earlier `import` spelt this rate otherwise. */
-function withRateOfToday(stack: string): string {
-  return stack.replace(/(basebackupMaxRate: \d+[kM])$/m, '$1B/s');
-}
-
-/** Twins of earlier releases did not have to ask for HAProxy's bug. The notes on the import change no twin. */
-function comparable(text: string): object {
-  const { programs, settings, ...stack } = upgradeStack(parse(withRateOfToday(text))) as Stack;
-  const isUsual = !programs || isDeepStrictEqual(programs, parse('[{ program: haproxy, host: proxy1 }]'));
-  return { ...stack, changes: [], settings: { haproxyWorkaround: false, ...settings }, ...(!isUsual && { programs }) };
 }
 
 function storedLimits(directory: string): Objectives {

@@ -29,7 +29,7 @@ import type { Campaign } from './campaign.js';
 import { writeScenario } from '../../run/output/write-scenario.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
-import { requireSameCluster, withoutConsent } from '../../targets/shared/identity.js';
+import { requireSameCluster } from '../../targets/shared/identity.js';
 import { locateBaseline, writableBaseline } from './save-baseline.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-options.js';
 import { resolveChoices } from '../request/choices.js';
@@ -230,7 +230,6 @@ async function resume(
   const { scenario } = loaded;
   const [begun, now] = [scenario.stack.project, userStack?.project];
   if (begun && now) await requireSameCluster({ directory, project: begun }, now);
-  if (campaign.projectOptions !== undefined) campaign.projectOptions = withoutConsent(campaign.projectOptions);
   if (userStack) Object.assign(scenario.stack, { settings: userStack.settings, project: userStack.project });
   const dimensions = matrixFromText(campaign.matrix);
   if (runs !== undefined) refuseTooManyRounds(runs, dimensions);

@@ -13,7 +13,7 @@ import { isSignificantlyGreater } from './stats/rank-sum.js';
 
 type RoundClient = NonNullable<Round['clients']>[number];
 
-/** The services and drivers of a campaign. An older one has their names only in its rounds. */
+/** The services and drivers of a campaign, or those that the rounds of some cells have seen. */
 export function listClientNames({
   clientNames,
   cells,

@@ -10,8 +10,8 @@ import { HIDDEN } from '../../core/secrets/hidden.js';
 import { mapTexts } from '../../core/secrets/map-texts.js';
 import { keepOriginal, readOriginal } from '../../core/secrets/originals.js';
 import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../../infra/docker/labels.js';
-import { NO_CONSENT } from '../../targets/place.js';
 import { maskOptions } from '../request/mask-options.js';
+import { upgradeRequest } from '../request/upgrade.js';
 
 /** The commands that have `--resume DIR`, with what each calls its work. */
 const WORK = { campaign: 'campaign', matrix: 'matrix', audit: 'audit', drill: 'drill', explore: 'search' };
@@ -82,9 +82,7 @@ export async function resumeRequest<T extends object>(
   }
   refuseIfOwned(command, directory, stored.owner);
   const whole = stored.secretsOf === undefined ? stored.request : readSecrets(stored.secretsOf, stored.request);
-  // Earlier releases stored --allow-faults.
-  const entries = Object.entries(whole).filter(([name]) => !(name in NO_CONSENT));
-  const kept = Object.fromEntries(entries) as T;
+  const kept = upgradeRequest(whole) as T;
   await storeRequest(directory, kept);
   return kept;
 }

@@ -3,6 +3,7 @@ import { quantile, quantileInterval, type ConfidenceInterval } from './stats/qua
 import type { Cell, Round, RoundRoute } from './campaign.js';
 import { NO_END } from './round.js';
 import { plural } from '../../core/units.js';
+import { wasLeftOutAsBusy } from './upgrade.js';
 
 /** One route over the rounds of a cell. Every round saw all routes at once, so its differences are paired. */
 export interface RouteDistribution {
@@ -30,12 +31,9 @@ export interface RouteDistribution {
   stillHung: number;
 }
 
-/** Up to 0.11.0, this alone left a round out. What its routes and clients lost is real all the same. */
-const ONLY_BUSY = 'the machine was busy';
-
 /** Writes that never came back on the load's own route leave the round out of the distributions, but not its routes. */
 export function countsForRoutes({ leftOut }: Pick<Round, 'leftOut'>): boolean {
-  return leftOut === null || leftOut === NO_END || leftOut === ONLY_BUSY;
+  return leftOut === null || leftOut === NO_END || wasLeftOutAsBusy({ leftOut });
 }
 
 /** The routes of a cell, the shortest median outage first; those that never came back last. */

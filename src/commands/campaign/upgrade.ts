@@ -3,7 +3,8 @@ import { isMapping } from '../../cluster/topology/pass-through-settings.js';
 import { ChaosError } from '../../core/errors.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { isFilterRemark, upgradeSteps } from '../../scenario/file/upgrade.js';
-import type { Campaign } from './campaign.js';
+import { withoutConsent } from '../../targets/shared/upgrade-project.js';
+import type { Campaign, Round } from './campaign.js';
 import { planStored } from './plan.js';
 import { summarizeSetup } from './setup.js';
 
@@ -13,11 +14,12 @@ import { summarizeSetup } from './setup.js';
  */
 export function upgradeCampaign(stored: unknown): unknown {
   if (!isMapping(stored)) return stored;
-  const { steps, comparison, cells } = stored;
+  const { steps, comparison, cells, projectOptions } = stored;
   return {
     ...stored,
     steps: upgradeSteps(steps),
     comparison: upgradeComparison(comparison),
+    ...(typeof projectOptions === 'string' && { projectOptions: withoutConsent(projectOptions) }),
     ...(Array.isArray(cells) && { cells: cells.map(upgradeCell) }),
   };
 }
@@ -62,4 +64,9 @@ export async function upgradeSetups(campaign: Campaign, directory: string): Prom
     if (error instanceof ChaosError) return campaign;
     throw error;
   }
+}
+
+/** Up to 0.11.0, a busy machine alone left a round out. What its routes and clients lost is real all the same. */
+export function wasLeftOutAsBusy({ leftOut }: Pick<Round, 'leftOut'>): boolean {
+  return leftOut === 'the machine was busy';
 }

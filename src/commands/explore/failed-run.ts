@@ -1,9 +1,8 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { UsageError } from '../../core/errors.js';
-import { readOriginal } from '../../core/secrets/originals.js';
 import { readUserText } from '../../core/user-text.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { tellingCheck } from '../../verdict/checks/verdict.js';
@@ -11,6 +10,7 @@ import { parseResult } from '../../verdict/report/run-index/parse.js';
 import { asWritten, withoutDefaults, type Written } from './written.js';
 import { parseScenario } from '../../scenario/file/load.js';
 import { refuseMasked, restoreOriginals } from '../../scenario/file/stored.js';
+import { readKeptScenario } from './upgrade.js';
 
 export interface FailedRun {
   directory: string;
@@ -36,8 +36,7 @@ export async function readFailedRun(directory: string): Promise<FailedRun> {
   const check = result.verdict === 'fail' ? tellingCheck('fail', result.checks)?.name : undefined;
   if (check === undefined) throw refusal(`its verdict is ${result.verdict}`, usual);
   const file = join(directory, 'scenario.yaml');
-  // Release 0.16 kept the whole scenario of a search's run.
-  const text = readOriginal(realpathSync(directory)) ?? (await readUserText(file, 'a scenario file'));
+  const text = readKeptScenario(directory) ?? (await readUserText(file, 'a scenario file'));
   const loaded = await parseScenario(stringify(restoreOriginals(parse(text))), file, { hasRun: true });
   refuseMasked(loaded);
   const { scenario } = loaded;

@@ -17,7 +17,6 @@ export interface SourceOptions extends RestOptions, Facts {
   showConfig?: string | undefined;
   envFile?: readonly string[] | undefined;
   inventory?: readonly string[] | undefined;
-  /** One path in the requests of older audits. */
   haproxy?: string | readonly string[] | undefined;
   pgbouncer?: string | readonly string[] | undefined;
   etcd?: readonly string[] | undefined;

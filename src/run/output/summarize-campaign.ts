@@ -1,16 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { isSince } from '../../cluster/components/patroni/versions.js';
 import { settingLabel } from '../../cluster/components/settings.js';
 import { configurationRecordSchema } from '../../scenario/file/configuration-record.js';
 import { formatObjective, userOptionsSchema } from '../../scenario/file/user-options.js';
 import type { Verdict } from '../../verdict/checks/result.js';
 import { formatProfile } from '../../verdict/report/format.js';
 import { explainRetraction } from '../../verdict/report/retracted.js';
-import { parseResult } from '../../verdict/report/run-index/parse.js';
 import type { CampaignSummary, Measured } from '../../verdict/report/trend/series.js';
-import { findRouteEnd } from '../../verdict/explain/outage-end.js';
+import { mayHideOpenOutage } from './upgrade-summary.js';
 
 const settingsSchema = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 
@@ -100,7 +98,8 @@ export async function summarizeCampaign(directory: string): Promise<CampaignSumm
     const isOfCuts = find('harmlessCut') !== undefined;
     const found = find('harmlessCut') ?? find('writeOutage');
     const isUnmarked = found !== undefined && !isOfCuts && !found.lowerBounds;
-    const mayBeOpen = isUnmarked && (analysis?.counts.neverBack !== 0 || (await mayHideOpenOutage(cell, directory)));
+    const mayBeOpen =
+      isUnmarked && (analysis?.counts.neverBack !== 0 || (await mayHideOpenOutage(cell.rounds, directory)));
     // That release's own sentence gives the outage as a length.
     if (mayBeOpen) headline = MAY_BE_OPEN;
     configurations.push({
@@ -172,17 +171,4 @@ function listSettings(stored: Stored, { settings: { stack: _name, ...settings } 
     'writes a second': stored.load.writesPerSecond ?? '',
     cores: stored.cores,
   };
-}
-
-/**
- * Up to 0.14.0, a campaign stored an outage that our heal had ended as a length. Only the round's own run.json tells.
- * A round that passed with a new leader needs no such look.
- */
-async function mayHideOpenOutage({ rounds }: Cell, directory: string): Promise<boolean> {
-  for (const { harnessVersion = '0', verdict, leader, directory: folder } of rounds) {
-    if (isSince(harnessVersion, '0.14.1') || (verdict === 'pass' && leader.before !== leader.after)) continue;
-    const parsed = parseResult(await readFile(join(directory, folder, 'run.json'), 'utf8').catch(() => ''));
-    if (!('result' in parsed) || findRouteEnd(parsed.result) !== undefined) return true;
-  }
-  return false;
 }

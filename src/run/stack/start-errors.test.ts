@@ -83,7 +83,13 @@ it('fails a run whose configuration formed no cluster, and quotes the error once
 });
 
 it('leaves it open whether a configuration forms a cluster, if a file that was not read may decide that', () => {
-  const doubt = { reason: 'Dockerfile is unread.', step: 'Give pg_hba.conf.', affects: [], mayCause: ['no-cluster'] };
+  const doubt = {
+    reason: 'Dockerfile is unread.',
+    step: 'Give pg_hba.conf.',
+    questions: [{ text: 'Dockerfile is unread. Give pg_hba.conf.' }],
+    affects: [],
+    mayCause: ['no-cluster'],
+  };
   const { code, message, noCluster } = failWith(PROBLEM);
   const base = { id: 1, t: 9000, unc: 0, src: 'runner' };
   const aborted: HistoryEvent = { ...base, kind: 'aborted', reason: 'error', code, message, noCluster };

@@ -72,7 +72,7 @@ const acceptanceSchema = z.strictObject({
 const warningSchema = z.strictObject({
   rule: z.string(),
   at: z.string().optional().describe('The line to blame: patroni.yml:12.'),
-  lines,
+  lines: z.array(z.string()),
   text: z.string(),
   remedy: z.string().describe('The fix with what it needs and costs, or why there is none.'),
   fix: fixSchema.optional().describe('`remedy` in parts.'),
@@ -89,7 +89,7 @@ const warningSchema = z.strictObject({
 const doubtSchema = z.strictObject({
   reason: z.string().describe('What the test cluster leaves out or assumes.'),
   step: z.string().describe('What settles it.'),
-  questions: z.array(questionSchema).optional().describe('`reason` and `step` as questions with their answers.'),
+  questions: z.array(questionSchema).describe('`reason` and `step` as questions with their answers.'),
   rule: z.string().optional().describe('The warning that it is about.'),
   affects: z.array(objective).describe('A run cannot show that these are met.'),
   addsMs: z.number().optional().describe('All that it can do is to make an outage this much longer.'),

@@ -14,6 +14,7 @@ export function upgradeScenario(stored: unknown): unknown {
   return updateKeys(upgradeFilterRemark(upgradeNodeNames(upgradeDrill(stored))), {
     stack: upgradeStack,
     steps: upgradeSteps,
+    filesSay: upgradeFilesSay,
     change: (change) => updateKeys(change, { before: upgradeStack, after: upgradeStack }),
   });
 }
@@ -37,6 +38,24 @@ export function upgradeStack(stored: unknown): unknown {
     changes: (changes) => updateItems(changes, upgradeChange),
     programs: (programs) => updateItems(programs, (program) => upgradePooler(program, stored)),
   });
+}
+
+function upgradeFilesSay(stored: unknown): unknown {
+  return updateKeys(stored, {
+    warnings: (warnings) => updateItems(warnings, upgradeWarning),
+    doubts: (doubts) => updateItems(doubts, upgradeDoubt),
+  });
+}
+
+/** A warning once blamed one line at most. */
+function upgradeWarning(stored: unknown): unknown {
+  return isMapping(stored) ? { lines: 'at' in stored ? [stored['at']] : [], ...stored } : stored;
+}
+
+/** A doubt once had only its two sentences. */
+function upgradeDoubt(stored: unknown): unknown {
+  if (!isMapping(stored)) return stored;
+  return { questions: [{ text: `${String(stored['reason'])} ${String(stored['step'])}` }], ...stored };
 }
 
 /** Up to 0.15, the user's names of the nodes stood with what the files say, and no step could use them. */

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ProjectDescription } from '../../cluster/topology/project.js';
 import { formatFlags } from '../../core/shell.js';
-import { requireSameCluster, withoutConsent } from './identity.js';
+import { requireSameCluster } from './identity.js';
+import { withoutConsent } from './upgrade-project.js';
 
 const STAGE = { systemId: '71', places: ['192.0.2.1', '192.0.2.2'] };
 

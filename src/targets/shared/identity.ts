@@ -1,15 +1,12 @@
-import { readdir } from 'node:fs/promises';
-import { basename, join } from 'node:path';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { isLeader, patroniStatus } from '../../cluster/components/patroni/client.js';
 import type { ProjectDescription } from '../../cluster/topology/project.js';
 import { UsageError } from '../../core/errors.js';
 import { retry } from '../../core/wait.js';
-import { readHistory } from '../../history/read.js';
+import { upgradeProject } from './upgrade-project.js';
 
 /** The options that decide where the name of a host or a namespace leads. */
 const WAY = /--(?:ssh-config|context|kubeconfig) (?:'[^']*'|\S)+/g;
-const CONSENT = / --allow-(?:faults|commands)(?: (?!--)(?:\\.|'[^']*'|\S)+)?/g;
 
 /** Asks the members which cluster they are, and which of them leads. `places` is as in a project's `identity`. */
 export async function identify(
@@ -23,11 +20,6 @@ export async function identify(
   return { ...(systemId !== undefined && { identity: { systemId, places } }), ...(leader !== undefined && { leader }) };
 }
 
-/** The options that an earlier release stored with a run, less the consent that it put among them. */
-export function withoutConsent(options: string): string {
-  return options.replaceAll(CONSENT, '');
-}
-
 /** A game day or a campaign that is resumed: its directory, and the cluster that it began on. */
 interface Begun {
   directory: string;
@@ -39,41 +31,25 @@ interface Begun {
  * @throws UsageError `RESUME`
  */
 export async function requireSameCluster(begun: Begun, now: ProjectDescription): Promise<void> {
-  const difference = await differenceOf(begun, now);
+  const project = await upgradeProject(begun.project, begun.directory, now);
+  const difference = differenceOf(project, now);
   if (difference === undefined) return;
   throw new UsageError(`expected to resume on the same cluster, got another: ${difference}`, {
     code: 'RESUME',
-    hint: `It began with ${withoutConsent(begun.project.options)}. For this cluster, start again without --resume.`,
+    hint: `It began with ${project.options}. For this cluster, start again without --resume.`,
   });
 }
 
-async function differenceOf({ directory, project }: Begun, now: ProjectDescription): Promise<string | undefined> {
+function differenceOf(project: ProjectDescription, now: ProjectDescription): string | undefined {
   if (project.name !== now.name) return `it is ${now.name}, not ${project.name}`;
   const is = now.identity;
-  const was = project.identity ?? (await identityInRuns(directory, now));
+  const was = project.identity;
   if (was && !was.wasDown && was.systemId !== is?.systemId)
     return `its system identifier is ${is?.systemId ?? 'unknown'}, not ${was.systemId}`;
   if (!was?.places.length || !is) return differenceOfNames(project, now);
   // A cluster that was restored from a backup of another has the same system identifier.
   if (is.places.some((place) => was.places.includes(place))) return undefined;
   return `it may be a copy, since it is at ${is.places.join(', ')}, not at ${was.places.join(', ')}`;
-}
-
-/** Earlier releases stored no identity, but each history has the system identifier and the members' addresses. */
-async function identityInRuns(directory: string, now: ProjectDescription): Promise<ProjectDescription['identity']> {
-  // The data of a project that the harness starts may be new each time.
-  if (now.identity?.wasDown) return undefined;
-  const files = (await readdir(directory, { recursive: true })).filter((one) => basename(one) === 'history.ndjson');
-  for (const file of files) {
-    const events = await readHistory(join(directory, file)).catch(() => []);
-    const [systemId] = events.flatMap((event) => (event.kind === 'bootstrap' ? Object.values(event.systems) : []));
-    if (!systemId) continue;
-    // Containers and pods get other addresses.
-    const keepsAddresses = now.hosts !== undefined && now.namespace === undefined;
-    const nodes = events.flatMap((event) => (event.kind === 'run-start' && keepsAddresses ? event.nodes : []));
-    return { systemId, places: nodes.filter(({ role }) => role === 'patroni').map(({ ip }) => ip) };
-  }
-  return undefined;
 }
 
 /** Where nothing tells the place, the cluster has to be named as it was. */

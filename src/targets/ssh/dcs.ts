@@ -21,8 +21,6 @@ export interface HostDcs {
   whyNoMembers?: string | undefined;
   /** Who else has keys in it, or is a Patroni on the named hosts that is configured for it. */
   others: string[];
-  /** The names of the keys that it shows. */
-  keys?: readonly string[] | undefined;
   /** Why it may have more users than `others`. */
   whyUnlisted?: string | undefined;
 }
@@ -105,7 +103,6 @@ export async function findDcs(
     ...(isWhole && found.length > 0 ? { members: found } : { members: [], whyNoMembers }),
     addresses,
     others: [...new Set([...neighbours, ...otherUsers(keys, cluster)])],
-    keys,
     whyUnlisted,
   };
 }

@@ -140,9 +140,9 @@ function listUnmeasuredMisses(analysis: Analysis): FileWarning[] {
     : (scenario.filesSay?.warnings.filter(({ isLikelyMiss }) => isLikelyMiss) ?? []);
 }
 
-/** Returns a warning as the parts of a cause. That of an older run has one line, and its remedy in one piece. */
+/** Returns a warning as the parts of a cause. */
 export function splitMistake(warning: FileWarning, scenario: Analysis['scenario']): Pick<Cause, 'mistake' | 'fixes'> {
-  const { rule, text, at, lines = at === undefined ? [] : [at], remedy, fix = { changes: [remedy] } } = warning;
+  const { rule, text, lines, remedy, fix = { changes: [remedy] } } = warning;
   const isRuling = warning.rulesOut !== undefined || warning.isForecast;
   return {
     mistake: { rule, text, at: lines, ...(isRuling && { rulesOut: nameObjective(warning, scenario) }) },

@@ -1,4 +1,4 @@
-import type { FileDoubt, FileRemark, FileWarning, OpenQuestion } from '../../scenario/file/files-say.js';
+import type { FileRemark, FileWarning, OpenQuestion } from '../../scenario/file/files-say.js';
 import type { Analysis } from '../measure/analysis.js';
 import { sentence } from '../../core/words.js';
 import { canTurnPass, listRulings } from '../checks/kinds/configuration.js';
@@ -45,7 +45,7 @@ export function listOpenPoints(
   }));
   // A cause has the fix of its rule already.
   const ofOpen = open.flatMap((doubt) =>
-    listQuestions(doubt).map((one) => (doubt.rule && named.includes(doubt.rule) ? { ...one, fix: undefined } : one)),
+    doubt.questions.map((one) => (doubt.rule && named.includes(doubt.rule) ? { ...one, fix: undefined } : one)),
   );
   const questions = dropRepeats([...ofOpen, ...ofBehind, ...asked.flatMap(({ question }) => question ?? [])]);
   const told = new Set([...named, ...[...open, ...behind, ...asked].map(({ rule }) => rule)]);
@@ -89,9 +89,4 @@ function toNotTested({ text, detail, at, risk }: FileRemark, audit?: string): No
 /** Several doubts can ask the same. */
 export function dropRepeats(questions: readonly OpenQuestion[]): OpenQuestion[] {
   return [...new Map(questions.map((one) => [JSON.stringify(one), one])).values()];
-}
-
-/** The doubt of an older run has only its two sentences. */
-export function listQuestions({ questions, reason, step }: FileDoubt): OpenQuestion[] {
-  return questions ?? [{ text: `${reason} ${step}` }];
 }

@@ -6,6 +6,7 @@ import { leaderKill, scenario } from '../../judge/testing/cases.js';
 const OF_SCRIPT: FileDoubt = {
   reason: 'Not tested: create_replica_methods.',
   step: 'Accept it.',
+  questions: [{ text: 'Does create_replica_methods work?' }],
   affects: ['integrity'],
   unlessRewound: true,
   mayCause: [],

@@ -103,7 +103,9 @@ it('a run that only the files fail says that it had no fault', () => {
   const builder = leaderKill()
     .without(({ t }) => t > 4000)
     .add(aborted);
-  const warnings = [{ rule: 'virtual-ip', text: 'it is stuck', remedy: '', rulesOut: 'rto' as const, symptoms: [] }];
+  const warnings = [
+    { rule: 'virtual-ip', lines: [], text: 'it is stuck', remedy: '', rulesOut: 'rto' as const, symptoms: [] },
+  ];
   expect(run(builder, scenario({ userOptions: { rtoMs: 30_000 }, filesSay: { warnings, doubts: [] } }))).toMatchObject({
     verdict: 'fail',
     headline: expect.stringMatching(/RTO of 30 s\..* before its fault\.$/) as string,

@@ -2,8 +2,19 @@ import type { FilesSay } from '../../../scenario/file/files-say.js';
 import { leaderKill, scenario } from './cases.js';
 import type { RedCase } from './red-cases.js';
 
-const WARNING = { rule: 'asynchronous', at: 'patroni.yml:9', text: 'replication is asynchronous', remedy: 'Mend it.' };
-const DOUBT = { reason: 'Not tested: pre_promote.', step: 'Accept it.', mayCause: [] };
+const WARNING = {
+  rule: 'asynchronous',
+  at: 'patroni.yml:9',
+  lines: ['patroni.yml:9'],
+  text: 'replication is asynchronous',
+  remedy: 'Mend it.',
+};
+const DOUBT = {
+  reason: 'Not tested: pre_promote.',
+  step: 'Accept it.',
+  questions: [{ text: 'Not tested: pre_promote. Accept it.' }],
+  mayCause: [],
+};
 
 const asking = (filesSay: Partial<FilesSay>) =>
   scenario({ userOptions: { rtoMs: 25_000, rpoMs: 0 }, filesSay: { warnings: [], doubts: [], ...filesSay } });

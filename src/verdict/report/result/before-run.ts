@@ -1,7 +1,7 @@
 import { plural } from '../../../core/units.js';
 import type { FileDoubt, FixAdvice, OpenQuestion } from '../../../scenario/file/files-say.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
-import { dropRepeats, listQuestions } from '../../explain/open-points.js';
+import { dropRepeats } from '../../explain/open-points.js';
 import { splitMistake } from '../../explain/explain-cause.js';
 import type { Row } from '../document/model.js';
 import { toLines, type Screen } from '../document/terminal.js';
@@ -27,7 +27,7 @@ const HEADLINES: Readonly<Record<Foregone['verdict'], string>> = {
 /** Returns the questions that a pass needs answers to, whatever the run shows. */
 export function listCertainQuestions(doubts: readonly FileDoubt[]): OpenQuestion[] {
   const certain = doubts.filter((one) => one.affects.length > 0 && one.addsMs === undefined && !one.unlessRewound);
-  return dropRepeats(certain.flatMap(listQuestions));
+  return dropRepeats(certain.flatMap(({ questions }) => questions));
 }
 
 /** Undefined if only the run can tell. */
