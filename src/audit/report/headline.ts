@@ -1,8 +1,9 @@
-import { formatCount } from '../../verdict/report/format.js';
+import { plural } from '../../core/units.js';
 import { byGravity } from '../findings/diagnose.js';
 import { type ObjectiveOutcome, type Observation, type Remark } from '../result.js';
 import { lacksSource, type Judged } from '../findings/verdict.js';
-import { describeFigure, listObjectives, sentence, shownObjectives } from './words.js';
+import { sentence } from '../../core/words.js';
+import { describeFigure, listObjectives, shownObjectives } from './words.js';
 import { runIndex, type FoundRun } from '../../verdict/report/run-index/run-index.js';
 import { headlineOf as countRuns } from '../../verdict/report/run-index/totals.js';
 
@@ -13,8 +14,11 @@ type Headline = [first: string, second: string];
  * never of a run's text. They name no change, since a change is never shown without its preconditions and cost.
  */
 export function headlineOf(judged: Judged, runs: readonly FoundRun[]): string {
-  if (judged.state === 'static') return summarizeFiles(judged).map(sentence).join(' ');
-  return [...summarizeObjectives(judged).map(sentence), countRuns(runIndex(runs))].join(' ').trim();
+  if (judged.state === 'static')
+    return summarizeFiles(judged)
+      .map((text) => sentence(text))
+      .join(' ');
+  return [...summarizeObjectives(judged).map((text) => sentence(text)), countRuns(runIndex(runs))].join(' ').trim();
 }
 
 function summarizeFiles(judged: Judged): Headline {
@@ -34,7 +38,7 @@ function summarizeFiles(judged: Judged): Headline {
   if (warnings.length === 0) return ['nothing found in the files', 'no drill has run'];
   return [
     'nothing else found in the files',
-    `you have accepted ${formatCount(warnings.length, 'warning')}; no drill has run`,
+    `you have accepted ${plural(warnings.length, 'warning')}; no drill has run`,
   ];
 }
 
@@ -90,7 +94,7 @@ function pointToTest({ questions }: Judged): string {
   const { lines = [], options = lines, commands: [first] = [] } = questions ?? {};
   // The indented lines belong to the block above them.
   const answers = options.filter((line) => !line.startsWith(' '));
-  if (answers.length > 0) return `settle it with ${formatCount(answers.length, 'answer')}`;
+  if (answers.length > 0) return `settle it with ${plural(answers.length, 'answer')}`;
   if (!first) return 'the report says why';
   return first.breaksCluster ? 'run patroni-chaos drill, which breaks your cluster' : `settle it with ${first.command}`;
 }
