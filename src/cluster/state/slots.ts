@@ -2,16 +2,7 @@ import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
 import { SLOT_KEYS } from '../components/patroni/ignored.js';
 import { sectionOf } from '../components/patroni/values.js';
 import type { DcsState, Slot } from './reading.js';
-
-/** The name of the slot that Patroni keeps for a member (dcs/__init__.py, slot_name_from_member_name). */
-export function slotOfMember(name: string): string {
-  const spell = (char: string): string =>
-    '-.'.includes(char) ? '_' : `u${String(char.codePointAt(0)).padStart(4, '0')}`;
-  return name
-    .toLowerCase()
-    .replaceAll(/[^a-z\d_]/gu, spell)
-    .slice(0, 63);
-}
+import { slotOfMember } from '../components/patroni/slot-name.js';
 
 /** Whose a slot is: Patroni's for a member, Patroni's by the setting `slots`, or made by hand. */
 export function ownerOfSlot(

@@ -1,6 +1,6 @@
 import { nameNode, type NodeNames } from '../../core/node-names.js';
 import { sectionOf } from '../components/patroni/values.js';
-import { slotOfMember } from '../state/slots.js';
+import { slotOfMember } from '../components/patroni/slot-name.js';
 import type { StackPlan } from './add-ons/add-on.js';
 import { joined, type ComposeService } from './compose-services.js';
 import type { Layout } from './layout.js';

@@ -49,8 +49,15 @@ function asOrdinaryRun({ drill: _summary, ...stored }: StoredResult & { drill?: 
   return stored.tags?.includes('audit') ? { ...stored, scenario: upgradeName(stored.scenario) } : stored;
 }
 
+/** Each node now has the name of its member, where the result had its key. */
+function withMemberNames({ nodeNames = {}, ...stored }: StoredResult): StoredResult {
+  const text = JSON.stringify(stored).replaceAll(/\bpatroni\d\b(?!\.\w)/g, (key) => nodeNames[key] ?? key);
+  return JSON.parse(text) as StoredResult;
+}
+
 it.each(findStored('run.json'))('the result %s/%s keeps every value', (release, file) => {
-  expect(openResult(release, file)).toMatchObject(moveRemark(asOrdinaryRun(storedJson(release, file) as StoredResult)));
+  const stored = withMemberNames(storedJson(release, file) as StoredResult);
+  expect(openResult(release, file)).toMatchObject(moveRemark(asOrdinaryRun(stored)));
 });
 
 // Later results have these figures only in `outages`.

@@ -1,6 +1,6 @@
 import { compareMembers, consentName, type Stake, type StateKind } from '../kind.js';
 import type { MemberReading, Sender, StateReading } from '../reading.js';
-import { slotOfMember } from '../slots.js';
+import { slotOfMember } from '../../components/patroni/slot-name.js';
 
 /** Receivers of WAL that are no members: subscribers, standby clusters, pg_receivewal. */
 export const receivers: StateKind = {
