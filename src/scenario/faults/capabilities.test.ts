@@ -97,6 +97,7 @@ describe('tryAll', () => {
     const deadline = new AbortController();
     setMaxListeners(0, deadline.signal);
     const answers = tryAll({ engine, images, signal: deadline.signal });
+    await vi.waitFor(() => expect(createContainer).toHaveBeenCalled());
     const asked = createContainer.mock.calls.length;
     deadline.abort(new Error('too slow'));
     expect((await answers).get('partition')).toEqual({

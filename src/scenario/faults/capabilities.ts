@@ -100,15 +100,17 @@ async function requireTrial(tried: TriedEngine, trial: Trial): Promise<void> {
   }
 }
 
-async function carryOut({ engine, images, signal }: TriedEngine, { how }: Trial): Promise<void> {
+async function carryOut({ engine, images, signal }: TriedEngine, trial: Trial): Promise<void> {
+  // Loaded first, since an abort between the check of the signal and the wait for it would be missed.
+  const run = await loadTrial(trial);
   signal?.throwIfAborted();
-  const image = images.names.tools;
-  const work =
-    'run' in how
-      ? (typeof how.run === 'string' ? (await import('./inject/registry.js')).TRIAL_RUNS[how.run] : how.run)(
-          engine,
-          image,
-        )
-      : runHelper(engine.docker, { image, runId: runLabelOf(newRunOwner(false)), script: how.script });
+  const work = run(engine, images.names.tools);
   await Promise.race([work, ...(signal ? [once(signal, 'abort').then(() => signal.throwIfAborted())] : [])]);
+}
+
+async function loadTrial({ how }: Trial): Promise<(engine: Engine, image: string) => Promise<unknown>> {
+  if ('script' in how)
+    return ({ docker }, image) =>
+      runHelper(docker, { image, runId: runLabelOf(newRunOwner(false)), script: how.script });
+  return typeof how.run === 'string' ? (await import('./inject/registry.js')).TRIAL_RUNS[how.run] : how.run;
 }
