@@ -24,7 +24,6 @@ import { stamp, type RunState, type RunOptions } from './run-state.js';
 import { explainFailedStart, watchPreparation } from './stack/failed-start.js';
 import { NoClusterError, weighNoCluster } from '../targets/stack/no-cluster.js';
 import { maskScenario } from '../scenario/file/mask.js';
-import { showNodesIn } from '../core/node-names.js';
 import { rememberCluster } from './stack/kept-cluster.js';
 import { maskMessage } from '../core/secrets/mask.js';
 
@@ -63,7 +62,6 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const known = { startedAt: startedAt.toISOString(), seed: options.seed };
   const result = { ...judge(maskScenario(options.scenario), recorder.events, packageVersion()), ...known };
   const failure = weighNoCluster(ended, result.verdict);
-  if (failure) failure.message = showNodesIn(failure.message, result.nodeNames);
   // A full disk must not hide the verdict.
   const unwritten = await writeReports(directory, result, recorder.events, options.reproduce).then(
     () => null,
@@ -72,7 +70,7 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const kept = options.keep && run.cluster && { keptCluster: run.cluster };
   if (kept) {
     const command = options.reproduce ?? `a run of ${options.scenario.name}`;
-    rememberCluster({ cluster: kept.keptCluster, nodeNames: result.nodeNames, startedAt: known.startedAt, command });
+    rememberCluster({ cluster: kept.keptCluster, startedAt: known.startedAt, command });
   }
   return { result, events: recorder.events, directory: directory.path, failure: failure ?? unwritten, ...kept };
 }

@@ -1,5 +1,5 @@
-import { formatList } from '../../core/words.js';
-import { formatCount } from '../../verdict/report/format.js';
+import { capitalize, formatList } from '../../core/words.js';
+import { plural } from '../../core/units.js';
 import type { CampaignResult, Effect } from './campaign.js';
 import { formatStatistic } from './format-measures.js';
 import { quoteValue } from './names.js';
@@ -16,7 +16,7 @@ export function describeMedians(effects: readonly Effect[]): string {
     (one) => `${formatStatistic(one.medians.after, 'p50Ms')}${inAll} with ${quoteValue(setting, one.to)}`,
   );
   if (!isDifferent) return `No difference was found: ${what} ${formatList([...others, before])}.`;
-  return `${what.charAt(0).toUpperCase()}${what.slice(1)} ${formatList(others)}, instead of ${before}.`;
+  return `${capitalize(what)} ${formatList(others)}, instead of ${before}.`;
 }
 
 /** A heading is quoted alone, so it has the price beside the gain. */
@@ -24,5 +24,5 @@ export function describeNewRisks(campaigns: readonly Pick<CampaignResult, 'effec
   const compared = campaigns.flatMap(({ effects, comparison }) => [...effects, ...(comparison?.cells ?? [])]);
   const risks = compared.flatMap(({ delta }) => delta?.newRisks ?? []).filter(({ isAccepted }) => !isAccepted);
   const { size } = new Set(risks.map(({ rule, of }) => `${rule} ${of}`));
-  return size === 0 ? '' : `There ${size === 1 ? 'is' : 'are'} ${formatCount(size, 'new risk')}.`;
+  return size === 0 ? '' : `There ${size === 1 ? 'is' : 'are'} ${plural(size, 'new risk')}.`;
 }

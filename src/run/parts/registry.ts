@@ -2,6 +2,7 @@ import { clientsOf } from '../../scenario/clients/schema.js';
 import { hasData } from '../../scenario/file/data.js';
 import type { RunState } from '../run-state.js';
 import { SET_UP_TAG, type PartHooks } from './part.js';
+import { nameNode } from '../../core/node-names.js';
 
 /** Loads the parts that this run needs, and no others. At each hook, they are awaited in this order. */
 export async function loadParts(run: RunState): Promise<PartHooks[]> {
@@ -11,7 +12,7 @@ export async function loadParts(run: RunState): Promise<PartHooks[]> {
   if (liveSteps && stacks && !scenario.tags.includes(SET_UP_TAG))
     parts.push((await import('./shared-settings.js')).sharedSettings(run, stacks));
   if (stack.firstLeader !== undefined)
-    parts.push((await import('./first-leader.js')).firstLeader(run, stack.firstLeader));
+    parts.push((await import('./first-leader.js')).firstLeader(run, nameNode(stack.firstLeader, stack.nodeNames)));
   if (scenario.placement) parts.push((await import('./placement.js')).placement(run, scenario.placement));
   if (hasData(stack) || stack.project) parts.push((await import('./data.js')).data(run));
   if (stack.archive) parts.push((await import('./archive.js')).archive(run));
