@@ -30,7 +30,8 @@ describe('npm pack', () => {
       'LICENSE',
       'README.md',
       'docs/guides/your-cluster.md',
-      // The manual links to this.
+      // The manual links to these.
+      'src/verdict/README.md',
       '.github/SECURITY.md',
       'compose/docker-compose.yml',
       'compose/images/Dockerfile',
@@ -43,7 +44,9 @@ describe('npm pack', () => {
     // No export reaches the declarations of the command line.
     expect(paths.filter((path) => /^dist\/cli\/.*\.d\.ts$/.test(path))).toEqual([]);
     expect(
-      paths.filter((path) => /^(src\/|reports\/|node_modules\/)|\/tests?\/|testing\/|\.test\.|tsbuildinfo/.test(path)),
+      paths.filter((path) =>
+        /^(src\/(?!.*\.md$)|reports\/|node_modules\/)|\/tests?\/|testing\/|\.test\.|tsbuildinfo/.test(path),
+      ),
     ).toEqual([
       'compose/examples/failover-tests/failover.test.ts',
       'compose/examples/failover-tests/orders.test.ts',
