@@ -200,14 +200,15 @@ describe('hand edits', () => {
   });
 });
 
-it('gives a twin with the same files the printed text, but for names', async () => {
+it('gives a twin with the same files the printed text', async () => {
   const { change: stored } = (await prepareRehearsal(plan, change, {})).scenario;
   assert(stored);
   const nodes = site.changed.map(({ path, before: text, after }, index) => {
-    const host = { name: `patroni${index + 1}`, ssh: [], isRoot: true };
+    const host = { name: `db${index + 1}`, ssh: [], isRoot: true };
     const file = { host, path, label: '', ownPath: site.control.configPath ?? '', modifiedS: 0, text, after };
     const launch = { program: 'patroni' as const, files: [], env: [], fileSystem: { find: () => Promise.resolve([]) } };
-    return { ...launch, host: { ...host, addresses: [] }, file, user: '', python: '', patronictl: [] };
+    const key = `patroni${index + 1}`;
+    return { ...launch, key, host: { ...host, addresses: [] }, file, user: '', python: '', patronictl: [] };
   });
   const versions = { patroni: site.version, postgresql: '17' };
   const cluster = {
@@ -225,9 +226,5 @@ it('gives a twin with the same files the printed text, but for names', async () 
     writeScript({ ...one, logins: [] }, [])
       .steps.flatMap(({ commands }) => commands)
       .join('\n');
-  expect(
-    format(twin)
-      .replaceAll(/patroni(?=\d)/g, 'db')
-      .replaceAll('rehearsal', change.id),
-  ).toBe(format(site));
+  expect(format(twin).replaceAll('rehearsal', change.id)).toBe(format(site));
 });

@@ -77,8 +77,8 @@ describe('the summary of a session', () => {
       Array.from({ length: 40 }, (_none, index) => ({
         ...outage,
         durationMs: index === 30 ? 55_000 : 1000,
-        before: outage.before && { ...outage.before, name: 'pg1' },
-        after: outage.after && { ...outage.after, name: 'a-very-long-name.of-a-host.example.com' },
+        before: outage.before && { ...outage.before, node: 'pg1' },
+        after: outage.after && { ...outage.after, node: 'a-very-long-name.of-a-host.example.com' },
       })),
     );
     const lines = summaryText({ ...one, outages }).split('\n');

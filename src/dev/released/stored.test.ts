@@ -177,7 +177,10 @@ it('the documents of 9d1bcd09 keep the version that recorded them', async () => 
 
 it.for(RELEASES.slice(1))('a stack file of %s means the same stack', async (release) => {
   // Up to 0.16.0, a resolved stack had only the keys of its nodes.
-  const stack = await resolveStack({ ...(await loadStackFile(storedPath(release, 'stack.yaml'))), nodeNames: undefined });
+  const stack = await resolveStack({
+    ...(await loadStackFile(storedPath(release, 'stack.yaml'))),
+    nodeNames: undefined,
+  });
   expect(stack).toMatchObject(storedJson(release, 'stack.resolved.json') as object);
 });
 

@@ -8,7 +8,7 @@ const { scenario, events } = readStoredRun('trials/rewind-fails-after-heal');
 const { causes = [], nodeErrors, seen = [], notTested = [] } = judge(scenarioSchema.parse(scenario), events);
 
 it('does not explain an outage by an error that began after it', () => {
-  expect(nodeErrors).toMatchObject([{ node: 'patroni1', cannotStart: true }]);
+  expect(nodeErrors).toMatchObject([{ node: 'db1', cannotStart: true }]);
   expect(causes[0]).toMatchObject({ check: 'write-outage', mistake: { rule: 'nodes-on-one-host' } });
   expect(causes[0]?.errors).toBeUndefined();
 });
