@@ -110,7 +110,7 @@ function printRefusal(error: unknown): string {
 }
 
 const listQuestions = async (root: string) =>
-  (await load([root])).filesSay?.doubts.flatMap(({ questions = [] }) => questions) ?? [];
+  (await load([root])).filesSay?.doubts.flatMap(({ questions }) => questions) ?? [];
 
 it('spells out no command with an option that it lacks, anywhere in the source', () => {
   const source = join(import.meta.dirname, '..');

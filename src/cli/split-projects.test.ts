@@ -40,7 +40,7 @@ const listPaths = (root: string, more: readonly string[] = []): string[] => [roo
 async function listQuestions(paths: string[]): Promise<OpenQuestion[]> {
   const choices = await resolveChoices({ config: paths, rtoMs: 45_000 });
   const { filesSay } = await loadToRun(await findScenario('leader-kill'), choices);
-  return filesSay?.doubts.flatMap(({ questions = [] }) => questions) ?? [];
+  return filesSay?.doubts.flatMap(({ questions }) => questions) ?? [];
 }
 
 describe.runIf(hasCompose)('a project whose image may set variables', { timeout: 60_000 }, () => {

@@ -113,7 +113,7 @@ describe('audit FOLDER', () => {
     const files = { taken: [{ path: long, kind: 'patroni' as const }], left, others: 9000, kindsNotGiven: [] };
     expect(formatFileList(files, 80).split('\n')).toEqual([
       ...['Took', `  Patroni      ${long}`, 'Left', '  a template:'],
-      ...['    0?.j2, 1?.j2, 2?.j2, and 497 more', '  9,000 other files', ''],
+      ...['    0?.j2, 1?.j2, 2?.j2, and 497 more', '  9000 other files', ''],
     ]);
     expect(formatFileList(files, 80, true)).toContain('499?.j2');
   });

@@ -81,7 +81,7 @@ async function prepare(files: Tree, { scenario = 'leader-kill', rtoMs = 45_000, 
     doubts,
     warnings,
     verdict: findForegone(loaded)?.verdict ?? 'open',
-    questions: doubts.filter(({ affects }) => affects.length > 0).flatMap(({ questions = [] }) => questions),
+    questions: doubts.filter(({ affects }) => affects.length > 0).flatMap(({ questions }) => questions),
     rows: listTableRows(cluster).flatMap((row) => (row[0] === 'release' ? [] : row.join(': '))),
     block: formatBlock(cluster),
   };

@@ -183,8 +183,8 @@ describe('the hosts of a site', () => {
         { wholeSite: true },
         cluster,
       ).map((one) => one.name);
-    expect(hit('patroni1')).toEqual(['patroni1', 'etcd1']);
-    expect(hit('patroni3').toSorted()).toEqual(['etcd2', 'haproxy', 'patroni2', 'patroni3']);
+    expect(hit('db1')).toEqual(['db1', 'etcd1']);
+    expect(hit('db3').toSorted()).toEqual(['db2', 'db3', 'etcd2', 'haproxy']);
   });
 
   it("can be stated for a Patroni without sites, which then stays Debian's", async () => {

@@ -73,7 +73,7 @@ ${NAMES.map((name) => writeNode(name, 'image: own/patroni', `PATRONI_SCOPE: shop
   async function listQuestions(tree: Tree) {
     const choices = await resolveChoices({ config: [writeTree(tree)], rtoMs: 45_000 });
     const { filesSay } = await loadToRun(await findScenario('leader-kill'), choices);
-    return filesSay?.doubts.flatMap(({ questions = [] }) => questions) ?? [];
+    return filesSay?.doubts.flatMap(({ questions }) => questions) ?? [];
   }
   const answerAboutEtcd = async (): Promise<string> =>
     (await listQuestions(writeProject())).find(({ ifSo }) => ifSo?.line === '--etcd: FILE')?.ifNot?.line ?? '';

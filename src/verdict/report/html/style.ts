@@ -63,7 +63,7 @@ border:1px solid var(--line);border-radius:10px;padding:12px 16px;margin:12px 0}
 .measurements dt{font-weight:600}.measurements dd{margin:0}.measurements .soft:not(dt){margin-left:12px}
 header .rows{gap:6px 20px;max-width:62em;padding:0 17px}header .rows dt{font-size:15px;font-weight:600}
 header dd code{background:var(--unknown);border-radius:4px;padding:1px 4px}
-header dd p{margin:0}header .rows{margin-bottom:10px}header .legend{margin:0 17px 10px}main>p>.soft{font-size:13px}.legend+table,table+p{margin-top:10px}
+header dd p{margin:0}header .rows{margin-bottom:10px}header .legend{margin:0 17px 10px}main>p>.soft{font-size:13px}.legend+table,table+p,section>.rows+p{margin-top:10px}
 #routes{overflow-x:auto}#routes table{font-size:13px}#routes :is(td,th){padding-right:8px;overflow-wrap:normal}
 #routes td:first-child{white-space:nowrap}
 tr:has(:target){background:var(--warn-bg)}.raw{scroll-margin-top:120px}
