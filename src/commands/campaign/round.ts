@@ -18,6 +18,7 @@ import { isExplainedByMachine } from '../../verdict/checks/turning-doubts.js';
 import { describeSuspensions } from '../../verdict/measure/harness/suspensions.js';
 import { findEndlessWait, findLoadWorstCase } from '../../verdict/explain/load-outages.js';
 import { hasFormed } from '../../history/no-cluster.js';
+import { isTimerFix } from '../../scenario/file/files-say.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
@@ -183,7 +184,7 @@ export function lacksCluster({ cells }: Pick<Campaign, 'cells'>): boolean {
 
 function keepAdvice({ verdict, causes = [], questions, notTested, accepted }: RunResult): Pick<Round, 'advice'> {
   const mistakes = (verdict === 'fail' ? causes : []).flatMap(({ mistake, fixes }) => {
-    const ofTimers = fixes?.filter(({ outage }) => outage) ?? [];
+    const ofTimers = fixes?.filter(isTimerFix) ?? [];
     return mistake ? { mistake, fixes } : ofTimers.length > 0 ? { fixes: ofTimers } : [];
   });
   const isEmpty = mistakes.length === 0 && !questions && !notTested && !accepted;

@@ -3,7 +3,7 @@ import { shellQuoted } from '../../core/shell.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
 import { dataOptionsOf } from '../../scenario/file/data.js';
-import type { FixAdvice } from '../../scenario/file/files-say.js';
+import { isTimerFix, type FixAdvice } from '../../scenario/file/files-say.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { scenarioArgument } from '../../scenario/file/argument.js';
 import { formatUserOptions, type UserOptions } from '../../scenario/file/user-options.js';
@@ -37,7 +37,7 @@ export async function commandsOf(
   const { verdict, timings, causes = [], questions, isApplicationTest } = result;
   const which = await scenarioArgument(file, result.scenario);
   const varies = verdict === 'pass' && timings.writeOutageMs && !result.needsAttach;
-  const fixes = causes.flatMap(({ mistake, fixes: own = [] }) => own.filter((fix) => mistake ?? fix.outage));
+  const fixes = causes.flatMap(({ mistake, fixes: own = [] }) => own.filter((fix) => mistake ?? isTimerFix(fix)));
   // A warning without a fix has no cost.
   const canRetry = !isApplicationTest && (questions !== undefined || fixes.some(({ cost }) => cost !== undefined));
   return {

@@ -29,6 +29,7 @@ const fixSchema = z.strictObject({
     .strictObject({ nowMs: z.number(), worstMs: z.number() })
     .optional()
     .describe('The worst case of the measured outage, before and after it.'),
+  isEstimate: z.literal(true).optional().describe('A fix of timers from the estimate, which has no `outage`.'),
   checkFirst: z.array(z.string()).optional().describe('Where one of these is false, the fix does harm.'),
   caveats: z.array(z.string()).optional().describe('Where one of these is false, the fix does not help.'),
   cost: z.string().optional(),
@@ -159,4 +160,9 @@ export function nameSettingKey({ program, name }: ProgramSetting): string {
 /** Returns the lines of the user's files that set it: db1.yml:10. Empty where the run has recorded none. */
 export function findSettingLines(filesSay: FilesSay | undefined, setting: ProgramSetting): string[] {
   return filesSay?.settingLines?.[nameSettingKey(setting)] ?? [];
+}
+
+/** Whether a fix changes the timers that an outage has waited for. */
+export function isTimerFix({ outage, isEstimate }: FixAdvice): boolean {
+  return outage !== undefined || isEstimate === true;
 }

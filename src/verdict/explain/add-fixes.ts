@@ -48,7 +48,8 @@ function addTimerFix(causes: readonly Cause[], failed: readonly Check[], analysi
   if (fix) return addFix(others, first.check, fix, analysis);
   // The estimate also has timers that no record shows, such as that of a holder which keeps its virtual IP.
   const likely = analysis.scenario.filesSay?.warnings.find(({ isLikelyMiss }) => isLikelyMiss);
-  if (likely?.fix && !causes.some(isOfTimers)) return addFix(causes, first.check, likely.fix, analysis);
+  if (likely?.fix && !causes.some(isOfTimers))
+    return addFix(causes, first.check, { ...likely.fix, isEstimate: true }, analysis);
   return likely ? [...causes] : others;
 }
 
@@ -79,7 +80,7 @@ function findEstimatedFix(causes: readonly Cause[], { scenario: { filesSay } }: 
     ),
   );
   const fix = warnings.find(({ rule }) => rule === 'slow-failover')?.fix;
-  return addsStandby || doubts.some(({ addsMs }) => addsMs) ? fix : undefined;
+  return fix && (addsStandby || doubts.some(({ addsMs }) => addsMs)) ? { ...fix, isEstimate: true } : undefined;
 }
 
 function addFix(causes: readonly Cause[], check: Check, fix: FixAdvice, { facts }: Analysis): Cause[] {
