@@ -12,17 +12,25 @@ export const SCOPE = /^[a-z\d]\w*(?:[.-]\w+)*$/i;
 /** The names that a test cluster may give to its other containers. */
 const OTHER_SERVICE = /^((etcd|consul|zookeeper|dcs|proxy|haproxy|pgbouncer)\d?|subscriber)$/;
 
-/** Returns a name that can stand in haproxy.cfg, in a command and in the name of a file: `node 2` becomes `node-2`. */
+/** Returns a name that can stand in haproxy.cfg, in a command and in the name of a file: `node 2` becomes `node2`. */
 export function toSafeName(name: string): string {
-  return name.replaceAll(/[^\w.-]+/g, '-').replaceAll(/^[.-]+|-+$/g, '');
+  return name
+    .replace(/\bnode (?=\d)/, 'node')
+    .replaceAll(/[^\w.-]+/g, '-')
+    .replaceAll(/^[.-]+|-+$/g, '');
 }
 
 /** Makes each name safe, and gives no two containers the same one. */
 export function toSafeNames(written: NonNullable<NodeNames>): Record<string, string> {
   const names: Record<string, string> = {};
+  const given = Object.values(written).map(toSafeName);
   for (const [key, name] of Object.entries(written)) {
-    const [safe, numbered] = [toSafeName(name), key.replace('patroni', 'node-')];
-    names[key] = safe === '' || Object.values(names).includes(safe) ? toSafeName(`${safe} ${numbered}`) : safe;
+    let safe = toSafeName(name);
+    if (safe === '' || Object.values(names).includes(safe)) {
+      safe = toSafeName(`${safe} ${key.replace('patroni', 'node')}`);
+      while (given.includes(safe)) safe += '-assumed';
+    }
+    names[key] = safe;
   }
   for (const name of Object.values(names)) if (OTHER_SERVICE.test(name)) names[name] ??= `service-${name}`;
   return names;

@@ -158,7 +158,7 @@ function withoutMode({ replication, ...stack }: Stack): Stack {
 /** The user's name for a node of the twin. */
 export function labelOf({ imported, stack }: Input, node: string): string {
   if (!imported) return nameNode(node, stack.nodeNames);
-  return imported.members.find((one) => one.node === node)?.name ?? node.replace('patroni', 'node-');
+  return imported.members.find((one) => one.node === node)?.name ?? node.replace('patroni', 'node');
 }
 
 /** Returns the deployment of an import, or that which a stack file describes. */

@@ -82,7 +82,7 @@ const UNKNOWNS: readonly Unknown[] = [
     listValues: ({ source, deployment: { parsed } }) => {
       if (source.configCommands?.length || source.differences.some(({ kind }) => kind === 'unread')) return [];
       return parsed.patroni.nodes.map(({ values }, index) => {
-        const value = scalarText(values['name']) || `node ${index + 1}`;
+        const value = scalarText(values['name']) || `node${index + 1}`;
         return { value, source: { ...source, dynamic: { path: value, text: stringify(bootstrapConfig(values)) } } };
       });
     },

@@ -35,12 +35,12 @@ it("takes a member's name or its key wherever a node is named", async () => {
   expect(scenario).toMatchObject({
     stack: { firstLeader: 'patroni1' },
     steps: [
-      { target: 'node-3' },
+      { target: 'node3' },
       { lead: 'pg2.example.com' },
-      { target: 'leader', candidate: 'node-3' },
-      { parallel: [{ target: 'pg1, etcd1', from: 'node-3' }, { target: 'pg2.example.com' }] },
+      { target: 'leader', candidate: 'node3' },
+      { parallel: [{ target: 'pg1, etcd1', from: 'node3' }, { target: 'pg2.example.com' }] },
     ],
-    expect: { winner: 'node-3' },
+    expect: { winner: 'node3' },
   });
 });
 

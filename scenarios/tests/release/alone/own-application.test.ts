@@ -78,7 +78,7 @@ it("the manual's script switches over in an imported twin", async () => {
   expect(imported.exitCode, imported.all).toBe(0);
   const { exitCode, all } = await runIn(project, 'node', 'built/twin.js');
   expect(exitCode, all).toBe(0);
-  expect(all).toMatch(/: (?!patroni\d)[\w ]+ leads\./);
+  expect(all).toMatch(/: (a|node[23]) leads\./);
   const events = await readHistory(latest('application', 'history.ndjson'));
   expect(events.find(({ kind }) => kind === 'config')).toMatchObject({ patroni: { ttlMs: 23_000 } });
   expect(resultOf('application').verdict).toBe('pass');

@@ -48,7 +48,7 @@ it("a twin's watchdog fences an orphaned primary, and its restore finds a damage
   expect(result.checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name)).toEqual(['archive']);
   expect(result.cause).toMatch(/restored archive misses \d+ rows/);
   expect(result.rejoin.ms).toBeGreaterThan(0);
-  const logs = [1, 2, 3].map((node) => read(`logs/patroni${node}.log`)).join('');
+  const logs = [1, 2, 3].map((node) => read(`logs/node${node}.log`)).join('');
   expect(logs).toContain('reset the node after 10 s');
   expect(logs.match(/replica has been created using pgbackrest/g)).toHaveLength(2);
   expect(logs).not.toContain('the command of the user');

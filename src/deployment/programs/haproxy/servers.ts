@@ -124,7 +124,7 @@ export function placeServers(
 
 /** For servers at other addresses than their nodes announce. It names no address, since a stack file keeps it. */
 function describeGuess(servers: readonly (Server & { node: string })[], network: Network): string {
-  const nodes = servers.map(({ node }) => network.machine(node).name ?? node.replace('patroni', 'node '));
+  const nodes = servers.map(({ node }) => network.machine(node).name ?? node.replace('patroni', 'node'));
   const [list, isOne] = [formatList(nodes), nodes.length === 1];
   if (servers.every(({ host }, index) => host === nodes[index]))
     return isOne ? `the name ${list} resolves to this node` : `the names ${list} resolve to these nodes`;
