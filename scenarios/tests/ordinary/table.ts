@@ -299,7 +299,8 @@ const TABLE: Readonly<Record<string, Setup>> = {
       'leader-network-loss': pass(23, 40.5),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_FAILSAFE,
-      'haproxy-kill': { verdict: 'fail', outage: 'endless', line: { file: /haproxy\.cfg/, text: 'bind' } },
+      // Its files do not tell what restarts HAProxy, so that is a question.
+      'haproxy-kill': { verdict: 'inconclusive', outage: 'endless', line: { file: /haproxy\.cfg/, text: 'bind' } },
     },
     mistake: { file: /db2\.yml/, from: 'nofailover: false', to: 'nofailover: true', outage: 'endless' },
     planted: {

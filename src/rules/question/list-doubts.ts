@@ -111,11 +111,10 @@ function listOfWarnings(question: Question): FileDoubt[] {
     const [place = 'Your configuration'] = listBlamedLines(warning, question);
     const reason = `${place} may rule this result out: ${text}. That assumes ${restsOn.subject}: ${restsOn.assumed}.`;
     const questions = [askAboutAssumption(warning, question)];
-    if (warning.actedOut)
-      return [{ reason, step: describeAnswer(restsOn, question), questions, affects, mayCause: OF_DEAD_ROUTE }];
     // A test cluster that does not form has only acted out the assumption.
     const causes = warning.symptoms?.some(({ harm }) => harm === 'no-cluster') ? ['no-cluster'] : [];
-    return [{ reason, step: describeAnswer(restsOn, question), questions, rule: about, affects, mayCause: causes }];
+    const mayCause = warning.actedOut ? OF_DEAD_ROUTE : causes;
+    return [{ reason, step: describeAnswer(restsOn, question), questions, rule: about, affects, mayCause }];
   });
 }
 
