@@ -17,5 +17,5 @@ it('gives each container a name of its own', () => {
 it('leaves nothing in a name that a shell, a path or haproxy.cfg would read', () => {
   const names = assign('../$(id) #', 'узел', 'pg_1.example.com');
   expect(names).toEqual({ patroni1: 'id', patroni2: 'node2', patroni3: 'pg_1.example.com' });
-  expect(toSafeNames(names!)).toEqual(names);
+  expect(toSafeNames(names ?? {})).toEqual(names);
 });
