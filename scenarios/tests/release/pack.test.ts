@@ -79,7 +79,7 @@ describe('npm pack', () => {
   });
 
   it('builds the same images as from the repository: they need not be built again', () => {
-    const installed = join(empty, 'node_modules', 'patroni-chaos', 'compose');
+    const installed = join(empty, 'node_modules', 'patroni-chaos', 'compose', 'images');
     expect(contentHash(installed)).toBe(contentHash());
   });
 
