@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { resolveChoices } from '../../../src/commands/request/choices.js';
 import { parseDuration } from '../../../src/core/units.js';
-import type { FixAdvice } from '../../../src/scenario/file/files-say.js';
+import { isTimerFix, type FixAdvice } from '../../../src/scenario/file/files-say.js';
 import { findScenario } from '../../../src/scenario/file/find.js';
 import { parseScenario } from '../../../src/scenario/file/load.js';
 import { loadToRun } from '../../../src/scenario/file/to-run.js';
@@ -56,7 +56,7 @@ it.for(measured)('the estimate of %s meets the limit after the fix of its stored
     const run = readStoredRun(name);
     const { scenario } = await parseScenario(run.scenario, 'scenario.yaml', { hasRun: true });
     const { causes = [] } = judge(scenario, run.events);
-    return causes.flatMap(({ fixes = [] }) => fixes).filter(({ outage }) => outage);
+    return causes.flatMap(({ fixes = [] }) => fixes).filter(isTimerFix);
   }),
 );
 
