@@ -33,7 +33,7 @@ export default defineConfig(({ mode }) => {
   return {
     test: {
       // `quick` takes one worker, and another fills the time for which some unit tests wait.
-      maxWorkers: availableParallelism() + 2,
+      maxWorkers: availableParallelism() + (isQuick ? 2 : 0),
       globalSetup: support('temporary-files'),
       reporters: [isQuick ? 'minimal' : 'default', skipReasons, scenarioTable],
       server: { deps: { external: [BUILT_FILES] } },
