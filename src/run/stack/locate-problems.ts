@@ -28,7 +28,7 @@ export async function locateProblems(
     source
       ? findLine(source, file === undefined ? ['stack'] : [], {
           ...problem,
-          node: findTypedKey(problem.node, nodeNames),
+          node: findTypedKey(problem.node, nodeNames) ?? problem.node,
         })
       : places?.[problem.parameter ?? problem.setting ?? ''];
   const problems = noCluster.problems.map((problem) => {

@@ -38,6 +38,8 @@ import { learnOwnTexts, restoreOriginals } from './stored.js';
 import { singleSteps } from './steps.js';
 import { shownPath } from '../../core/shown-path.js';
 import { isOwnCommand } from '../steps/command-step.js';
+import type { NodeNames } from '../../core/node-names.js';
+import { describeUnknownNode } from './checks/named-leaders.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -171,7 +173,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     !builtIn &&
     !scenario.hasMemberNames
   )
-    scenario.stack.firstLeader = findTypedKey(firstLeader, nodeNames);
+    scenario.stack.firstLeader = findFirstLeader(firstLeader, nodeNames, source);
   if (nodeNames) scenario.hasMemberNames = true;
   const problems = await (userStack?.project
     ? findWrongNodes(scenario, writtenStack, source)
@@ -286,6 +288,14 @@ function inPlaceOf(
     fresh,
     changes: [...(own.changes ?? []), ...unused],
   };
+}
+
+/** Returns the key of a typed first leader. The checks refuse any other unknown name, but would accept a key. */
+function findFirstLeader(typed: string, names: NonNullable<NodeNames>, source: YamlSource): string {
+  const key = findTypedKey(typed, names);
+  if (key !== undefined || !Object.hasOwn(names, typed)) return key ?? typed;
+  const message = describeUnknownNode(typed, Object.values(names));
+  throw refusal(source.file, [{ ...source.at(['stack', 'firstLeader']), message }], INVALID);
 }
 
 /** A twin has its own names for its routes, so each route of a built-in scenario becomes the one with the same router. */

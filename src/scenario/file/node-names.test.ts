@@ -68,6 +68,12 @@ describe('with names like ours', () => {
     await expect(load(LIKE_OURS, kill('patroni3'))).rejects.toThrow('got patroni3: did you mean patroni0, patroni1 or');
   });
 
+  it('one that only we have is refused as the first leader', async () => {
+    await expect(load(LIKE_OURS, { stack: { firstLeader: 'patroni3' } })).rejects.toThrow(
+      /:\d+:\d+: .*expected a Patroni node \(patroni0, patroni1 or patroni2\), got patroni3/,
+    );
+  });
+
   it('a built-in scenario keeps the nodes that it was written for', async () => {
     const userStack = await stackFrom({ nodeNames: LIKE_OURS }, '');
     const { stack, expect: expected } = await loadToRun(await findScenario('paused-switchover'), { userStack });

@@ -21,10 +21,10 @@ export function nameTargets(
   if (expect.winner !== undefined) expect.winner = name(expect.winner);
 }
 
-/** Returns the key for the first leader that a person has named. A word that fits no node stays as it is. */
-export function findTypedKey(typed: string, names: Names): string {
+/** Returns the key of the node that a person has named, if there is such a node. */
+export function findTypedKey(typed: string, names: Names): string | undefined {
   const name = nameTyped(typed, names);
-  return Object.keys(names).find((key) => names[key] === name) ?? name;
+  return Object.keys(names).find((key) => names[key] === name);
 }
 
 /** Where the members have names like the keys, a key could be misread, and so it stands for no node. */

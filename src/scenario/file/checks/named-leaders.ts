@@ -37,5 +37,9 @@ export function namedLeaderIssues({ stack: written, expect }: Scenario, { topolo
 
 function unknownNode(name: string | undefined, nodes: readonly string[], path: Issue['path']): Issue[] {
   if (name === undefined || nodes.includes(name)) return [];
-  return [{ path, message: `expected a Patroni node (${oneOf(nodes)}), got ${name}${didYouMean(name, nodes)}` }];
+  return [{ path, message: describeUnknownNode(name, nodes) }];
+}
+
+export function describeUnknownNode(name: string, nodes: readonly string[]): string {
+  return `expected a Patroni node (${oneOf(nodes)}), got ${name}${didYouMean(name, nodes)}`;
 }
