@@ -48,6 +48,11 @@ export function nameNode(key: string, names: NodeNames): string {
   return names && Object.hasOwn(names, key) ? (names[key] ?? key) : key;
 }
 
+/** Returns the name that a member has on the user's own cluster. It may be no safe name. */
+export function nameMember(key: string, members: readonly { node: string; name: string }[]): string {
+  return members.find(({ node }) => node === key)?.name ?? key.replace('patroni', 'node');
+}
+
 /** Returns the key that a node of a running cluster has in its stack, which is also its service in Compose. */
 export function findKey({ name, key }: { name: string; key?: string | undefined }): string {
   return key ?? name;

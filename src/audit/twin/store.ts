@@ -29,7 +29,7 @@ import { RUNBOOK_PATCH, RUNBOOK_SCRIPT } from '../../run/rehearsal/script/site.j
 import { maskScenario } from '../../scenario/file/mask.js';
 import type { Objectives } from '../../rules/rule.js';
 import { upgradeRun } from '../../run/output/upgrade-run.js';
-import { comparable, listFormerKeys, settingsIn, upgradeNames } from './upgrade.js';
+import { comparable, listFormerKeys, settingsIn, upgradeDrillNames } from './upgrade.js';
 
 /** A run in the directory of an audit. */
 export interface KeptRun {
@@ -159,7 +159,7 @@ export function storedStack(directory: string): Stack | undefined {
 /** One that was killed may have none yet. */
 export function storedResult(directory: string, command: AuditCommand): AuditResult | undefined {
   try {
-    return JSON.parse(readFileSync(join(directory, `${command}.json`), 'utf8'), upgradeNames) as AuditResult;
+    return JSON.parse(readFileSync(join(directory, `${command}.json`), 'utf8'), upgradeDrillNames) as AuditResult;
   } catch {
     return undefined;
   }

@@ -10,7 +10,7 @@ export function listFormerKeys(key: string): string[] {
 }
 
 /** Gives the drills of a stored result the names of their scenarios. */
-export function upgradeNames(key: string, value: unknown): unknown {
+export function upgradeDrillNames(key: string, value: unknown): unknown {
   const isName = key === 'name' || key === 'drill' || /^\d+$/.test(key);
   return isName && typeof value === 'string' ? upgradeName(value) : value;
 }

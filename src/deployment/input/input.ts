@@ -25,7 +25,7 @@ import { readTarget, readWal } from '../sources/hosts/read-target.js';
 import type { PlaceOptions, SourceOptions, StackOptions } from './options.js';
 import { checkedStack } from './edit-stack.js';
 import { mergeVersions } from '../../cluster/topology/origins.js';
-import { nameNode } from '../../core/node-names.js';
+import { nameMember, nameNode } from '../../core/node-names.js';
 
 export type Stack = Scenario['stack'];
 
@@ -157,8 +157,7 @@ function withoutMode({ replication, ...stack }: Stack): Stack {
 
 /** The user's name for a node of the twin. */
 export function labelOf({ imported, stack }: Input, node: string): string {
-  if (!imported) return nameNode(node, stack.nodeNames);
-  return imported.members.find((one) => one.node === node)?.name ?? node.replace('patroni', 'node');
+  return imported ? nameMember(node, imported.members) : nameNode(node, stack.nodeNames);
 }
 
 /** Returns the deployment of an import, or that which a stack file describes. */

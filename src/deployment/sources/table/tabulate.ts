@@ -7,6 +7,7 @@ import type { ClusterTable, RouteHop, TableHost, TableRoute } from '../../../clu
 import { listProgramsOnMachine } from '../../../cluster/topology/layout.js';
 import { findSite, listSites } from '../../../cluster/topology/layout-sites.js';
 import type { Topology } from '../../../cluster/topology/topology.js';
+import { nameMember } from '../../../core/node-names.js';
 import type { Deployment, Host } from '../../deployment.js';
 import { findInventoryAddress } from '../../programs/patroni/layout/coverage.js';
 import { findSourceHost } from '../../shared-machines.js';
@@ -23,14 +24,12 @@ interface Understood {
 
 export function tabulateImport(imported: ImportedStack): ClusterTable {
   const { deployment, stack, members } = imported;
-  const nameNode = (node: string): string =>
-    members.find((one) => one.node === node)?.name ?? node.replace('patroni', 'node');
   return tabulate({
     deployment,
     imported,
     topology: deployment.nodes.topology,
     changes: stack.changes ?? [],
-    nameNode,
+    nameNode: (node) => nameMember(node, members),
   });
 }
 
