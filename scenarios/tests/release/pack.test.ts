@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { packageRoot } from '../../../src/core/paths.js';
 import { contentHash } from '../../../src/infra/images/build-context.js';
+import { readPage } from '../support/follow-page.js';
 import { installPacked, runIn, type Packed } from '../support/packed.js';
 
 const empty = mkdtempSync(join(tmpdir(), 'patroni-chaos-pack-'));
@@ -66,16 +67,22 @@ describe('npm pack', () => {
     expect(validate.exitCode, validate.stderr).toBe(0);
   });
 
-  it('is installed globally from a git URL by the lines of the manual', async () => {
-    const page = readFileSync(join(packageRoot(), 'docs/guides/install.md'), 'utf8');
+  it("is installed from a git URL by the lines of the manual, and passes the README's first example", async () => {
+    const page = readPage('docs/guides/install.md');
     const [, lines = ''] = /^```sh\n(npm pack git\+.*?)^```$/ms.exec(page) ?? [];
     const script = lines.replace(/git\+\S+/, '"$1"').replace('~/.local', 'local');
     const folder = mkdtempSync(join(tmpdir(), 'patroni-chaos-git-'));
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
     const install = await runIn(folder, 'sh', '-ec', script, 'sh', `git+${pathToFileURL(packageRoot()).href}`);
     expect(install.exitCode, install.all).toBe(0);
-    const list = await runIn(folder, join(folder, 'local', 'bin', 'patroni-chaos'), 'list');
-    expect(list.stdout, list.stderr).toContain('leader-kill');
+    const [example = ''] = /^patroni-chaos run .*$/m.exec(readPage('README.md')) ?? [];
+    const steps = `PATH="$PWD/local/bin:$PATH"; patroni-chaos samples; cd samples; ${example}`;
+    const run = await runIn(folder, 'sh', '-ec', steps);
+    expect(run.exitCode, run.all).toBe(0);
+    const result: unknown = JSON.parse(
+      readFileSync(join(folder, 'samples/reports/leader-kill/latest/run.json'), 'utf8'),
+    );
+    expect(result).toMatchObject({ verdict: 'pass', harnessVersion: manifest.version, userOptions: { config: ['.'] } });
   });
 
   it('builds the same images as from the repository: they need not be built again', () => {
