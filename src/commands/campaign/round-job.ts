@@ -40,7 +40,6 @@ export function roundJob(
   const { name, chosen, scenario, settings, topology } = cell;
   const values = Object.entries(chosen).map(([setting, value]) => shellQuoted(`${settingLabel(setting)}=${value}`));
   const matrix = name === '' ? '' : ` --matrix ${values.join(' ')}`;
-  const alternates = campaign.schedule === 'balanced' && cells.length > 1;
   // A limit has to hold at the worst moment too, which the spread of the other rounds may miss.
   const isAimed = scenario.isWorstCase === true && round === 1 && campaign.runs > 1;
   return {
@@ -50,7 +49,7 @@ export function roundJob(
     topology,
     settings,
     // A group of its own keeps the round's place in the order, and gives it a stack that starts with its settings.
-    ...(alternates && { stackGroup: `${name} round ${round}` }),
+    ...(cells.length > 1 && { stackGroup: `${name} round ${round}` }),
     seed: plan.seed,
     loopShare: isAimed ? undefined : plan.loopShare,
     isRepeatedByCaller: true,
@@ -68,11 +67,9 @@ export function repeatJob(context: RoundContext, repeat: Repeat): RoundJob {
   return { ...job, repeat, createDirectory: () => context.store.repeatDirectory(repeat.round) };
 }
 
-/** The jobs of the missing rounds, for this process. An older campaign goes on with one cell after the other. */
+/** The jobs of the missing rounds, for this process. */
 export function listLocalJobs(context: RoundContext): RoundJob[] {
-  const jobs = alternateRounds(context.campaign).map(({ cell, round }) => roundJob(context, cell, round));
-  if (context.campaign.schedule === 'balanced') return jobs;
-  return jobs.map((job) => ({ ...job, stackGroup: job.cell.name })).sort((a, b) => a.cell.index - b.cell.index);
+  return alternateRounds(context.campaign).map(({ cell, round }) => roundJob(context, cell, round));
 }
 
 /** What a campaign keeps of the outcome of a job. */

@@ -30,7 +30,7 @@ it.each([2, 3, 4, 5, 6])('lets each of several hosts in step measure each of %i 
   expect(cellsSeen(cells, cells, cells)).toEqual(Array<number>(cells).fill(cells));
 });
 
-it('alternates the settings in this process, on new stacks, unless the campaign began otherwise', async () => {
+it('alternates the settings in this process, on new stacks', async () => {
   const checked = await checkCampaign('leader-kill', { out: 'unused', json: false, runs: 4, matrix: ['ttl=20,30'] });
   const listJobs = (changes: Partial<Campaign>): RoundJob[] => {
     const campaign = { ...checked.campaign, ...changes };
@@ -43,8 +43,6 @@ it('alternates the settings in this process, on new stacks, unless the campaign 
   const orders = new Set(Array.from({ length: 30 }, (_, seed) => formatOrder({ seed })));
   expect([...orders].sort()).toEqual(['ABBAABBA', 'ABBABAAB', 'BAABABBA', 'BAABBAAB']);
   expect(new Set(listJobs({}).map(({ stackGroup }) => stackGroup)).size).toBe(8);
-  expect(formatOrder({ schedule: undefined })).toBe('AAAABBBB');
-  expect(new Set(listJobs({ schedule: undefined }).map(({ stackGroup }) => stackGroup)).size).toBe(2);
 });
 
 it.each([0, 1, 77, 999_999, 2 ** 32 - 3])('spreads any number of rounds evenly over the HA loop: seed %i', (seed) => {
