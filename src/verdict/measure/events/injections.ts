@@ -70,7 +70,7 @@ export function faultSteps(scenario: Scenario): FaultStep[] {
 }
 
 /**
- * Finds the step of each injection. Current histories record it. In older ones, injections come in the order of the
+ * Finds the step of each injection. A run records it. Injections that do not name one come in the order of the
  * steps, and a step whose target resolves to several nodes may have one injection per node. So an injection belongs to
  * the current step as long as fault and target match and its node is new.
  */
