@@ -74,8 +74,10 @@ export function patronictl(lab: Lab, words: string): Promise<string> {
   return onHost(lab, 'db1', `sudo -n patronictl -c "$(pgrep -ax patroni | grep -o '/etc/[^ ]*')" ${words}`);
 }
 
+/** A killed unit ends as `failed` if its stop reaches systemd before the end of its process does, else as `inactive`. */
 const LEFT = `sudo -n sh -c 'ls -d /run/patroni-chaos 2>/dev/null; nft list tables | grep chaos; ps -eo stat,comm | grep ^T
-systemctl is-active etcd haproxy | grep -v ^active; pgrep -x patroni >/dev/null || echo no patroni; true'`;
+systemctl is-active etcd haproxy | sed -E "/^active/d; s/^(failed|inactive)/unit down/"
+pgrep -x patroni >/dev/null || echo no patroni; true'`;
 
 /** What keeps a lab from being whole and free of faults; nothing once it is. */
 export async function troubleOf(lab: Lab): Promise<string[]> {
