@@ -3,9 +3,9 @@ import { newestOfSeed, REPORTS, startCli } from './cli.js';
 
 const SEED = 7;
 
-/** Starts a run, and resolves when its output matches `sign`. */
+/** Starts a run that prints all events, and resolves when its output matches `sign`. */
 export async function startedUntil(sign: RegExp, args: readonly string[]) {
-  const child = startCli(['run', '--out', REPORTS, '--seed', String(SEED), ...args]);
+  const child = startCli(['run', '--verbose', '--out', REPORTS, '--seed', String(SEED), ...args]);
   await new Promise<void>((resolve, reject) => {
     let seen = '';
     child.stderr.on('data', (chunk: Buffer) => {
