@@ -72,7 +72,8 @@ describe('nothing is changed', () => {
   it('by an audit with drills, which run on the twin while no port leads to the pods', async () => {
     const before = await membersOf(lab, BILLING);
     const args = ['audit', '--kube', BILLING, '--drills', 'switchover', '--json', '--out', join(REPORTS, lab.name)];
-    const run = startCli(args, lab.environment);
+    // The twin has etcd in the place of Kubernetes. No run passes until that is accepted.
+    const run = startCli([...args, '--accept', 'kubernetes=etcd will do'], lab.environment);
     await said(run, /^Running \d+ drill/m);
     expect(listenersOf(run.pid)).toEqual([]);
     const { stdout, stderr } = await run;
