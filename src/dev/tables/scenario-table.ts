@@ -94,7 +94,8 @@ function outagesOf(result: RunResult): string {
     const isWithin = healedAtMs > longest.fromMs && (healingAtMs ?? healedAtMs) <= longest.toMs;
     return isWithin && 2 * (healedAtMs - effectiveAtMs) > durationOf(longest);
   });
-  return `${formatWriteOutages(result)}${isHealedWithin ? ENDS_WITH_FAULT : ''}`;
+  const busy = result.timings.isMachineBusy ? ' (busy)' : '';
+  return `${formatWriteOutages(result)}${isHealedWithin ? ENDS_WITH_FAULT : ''}${busy}`;
 }
 
 function leaderOf({ leader: { before, after, timelineBefore, timelineAfter }, failovers }: RunResult): string {
