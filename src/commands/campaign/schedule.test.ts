@@ -43,6 +43,9 @@ it('alternates the settings in this process, on new stacks', async () => {
   const orders = new Set(Array.from({ length: 30 }, (_, seed) => formatOrder({ seed })));
   expect([...orders].sort()).toEqual(['ABBAABBA', 'ABBABAAB', 'BAABABBA', 'BAABBAAB']);
   expect(new Set(listJobs({}).map(({ stackGroup }) => stackGroup)).size).toBe(8);
+  // A campaign that an earlier release began has no schedule.
+  expect(formatOrder({ seed: 1, schedule: undefined })).toBe(formatOrder({ seed: 1 }));
+  expect(new Set(listJobs({ schedule: undefined }).map(({ stackGroup }) => stackGroup)).size).toBe(8);
 });
 
 it.each([0, 1, 77, 999_999, 2 ** 32 - 3])('spreads any number of rounds evenly over the HA loop: seed %i', (seed) => {
