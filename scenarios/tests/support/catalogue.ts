@@ -42,14 +42,18 @@ export async function scenarioNamed(name: string): Promise<Scenario> {
 
 /** With its proxies, poolers and movers of addresses, it does not carry its load beside another stack. */
 const HEAVY_TOPOLOGY = 'routes';
-/** They allow no pause in the writes, while a base backup or the removal of two containers takes a whole core. */
-const HEAVY = ['reinit-killed', 'wal-removed', 'all-replicas-lost'];
-/** Six pools connect to a node that has just started, and the probe of that node has to get through too. */
-const MANY_CLIENTS = 'clients-demoted-leader';
+const HEAVY = [
+  // They allow no pause in the writes, while a base backup or the removal of two containers takes a whole core.
+  'reinit-killed',
+  'wal-removed',
+  'all-replicas-lost',
+  // Six pools connect to a node that has just started, and the probe of that node has to get through too.
+  'clients-demoted-leader',
+];
 
 /** Whether a second stack on two cores makes it inconclusive. */
 export function needsMachineAlone({ name, stack }: Scenario): boolean {
-  return hasData(stack) || stack.topology === HEAVY_TOPOLOGY || [...HEAVY, MANY_CLIENTS].includes(name);
+  return hasData(stack) || stack.topology === HEAVY_TOPOLOGY || HEAVY.includes(name);
 }
 
 function longestFirst(names: readonly string[]): string[] {
