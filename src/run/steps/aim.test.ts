@@ -3,12 +3,14 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { simulateTime } from '../../core/testing/simulate-time.js';
 import type { NewEvent } from '../../history/events.js';
-import type { FaultStep } from '../../scenario/file/schema.js';
+import type { FaultStep, ScenarioInput } from '../../scenario/file/schema.js';
 import { scenario } from '../../verdict/judge/testing/cases.js';
 import { createAimer } from './aim.js';
 
+type Asked = Partial<ScenarioInput> & { loopWaitMs?: number };
+
 /** Aims a kill at a user's Patroni that has no log. `answer` gives `dcs_last_seen` for each request; null: nonsense. */
-async function aimAt(answer: (request: number) => number | null) {
+async function aimAt(answer: (request: number) => number | null, { loopWaitMs = 100, ...more }: Asked = {}) {
   simulateTime();
   const answeredMs: number[] = [];
   const server = createServer((_request, response) => {
@@ -33,12 +35,13 @@ async function aimAt(answer: (request: number) => number | null) {
     remoteOf: () => ({ clock: () => Promise.resolve({ offset: 0 }) }),
     signal: new AbortController().signal,
     record: (event: NewEvent) => void events.push(event),
-    loopWaitMs: 100,
+    loopWaitMs,
   };
-  const asked = scenario({ isWorstCase: true });
+  const asked = scenario({ isWorstCase: true, ...more });
   const aimer = createAimer({ scenario: asked, settings: { primaryStartTimeout: 300 } } as never, context as never);
-  await aimer?.awaitMoment(asked.steps[0] as FaultStep, [node] as never);
-  return { requests: answeredMs.length, sinceMs: performance.now() - (answeredMs.at(-1) ?? 0), events };
+  const dueMs = await aimer?.awaitMoment(asked.steps[0] as FaultStep, [node] as never);
+  const leftMs = dueMs && dueMs - performance.now();
+  return { leftMs, requests: answeredMs.length, sinceMs: performance.now() - (answeredMs.at(-1) ?? 0), events };
 }
 
 it('a fault waits for the next cycle, and for the renewal that follows its read of the DCS', async () => {
@@ -52,6 +55,15 @@ it('a bad answer does not end that wait', async () => {
     requests: 5,
     events: [],
   });
+});
+
+it.each([
+  ['a brief fault has to be in force before the cycle', '5s', 3000, expect.closeTo(1500, -2) as number],
+  ['a lasting fault meets a later cycle', '30s', 3000, undefined],
+  ['a short loop has no moment to miss', '5s', 1000, undefined],
+])('%s', async (_what, hold, loopWaitMs, leftMs) => {
+  const steps = [{ fault: 'pause', target: 'all-dcs', hold }] as ScenarioInput['steps'];
+  expect((await aimAt((request) => (request < 3 ? 1 : 2), { steps, loopWaitMs })).leftMs).toEqual(leftMs);
 });
 
 it('an aim that failed is in the history', async () => {

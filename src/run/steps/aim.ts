@@ -2,7 +2,7 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import { findPatroniDowntimeMs, racesKey } from '../../cluster/topology/twin/unit.js';
 import { sleep } from '../../core/wait.js';
 import type { FaultStep } from '../../scenario/file/schema.js';
-import { findReactionMs } from '../../scenario/file/worst-case.js';
+import { findReactionMs, isLasting } from '../../scenario/file/worst-case.js';
 import { findNextCycleMs } from '../../verdict/measure/failover/harmless-cut.js';
 import type { ClusterView } from '../observe/view.js';
 import { awaitCycleEnd, type HaCycleContext } from './ha-cycle.js';
@@ -35,8 +35,8 @@ export function createAimer({ scenario, settings, loopShare }: RunOptions, conte
 /** Lets the faults of a worst case wait for their moment. */
 export class Aimer {
   private readonly waits = new Map<Aim, Promise<void>>();
-  /** When the cycle for which the last brief faults were timed is to end. */
-  private dueMs = 0;
+  /** When the cycle for which the last faults were timed is to end; undefined if no cycle was seen. */
+  private dueMs: number | undefined;
 
   constructor(
     private readonly aims: ReadonlyMap<FaultStep, Aim>,
@@ -45,22 +45,27 @@ export class Aimer {
 
   /**
    * Resolves at the fault's worst moment. `targets` are the nodes that it is about to hit.
+   * @returns by when the fault has to be in force, if it would be kinder after that. A lasting fault meets the next cycle.
    * @throws as awaitCycleEnd, for the first fault of a run
    */
-  async awaitMoment(step: FaultStep, targets: readonly StackNode[]): Promise<void> {
+  async awaitMoment(step: FaultStep, targets: readonly StackNode[]): Promise<number | undefined> {
     const aim = this.aims.get(step);
-    if (!aim) return;
+    if (!aim) return undefined;
     const wait = this.waits.get(aim) ?? this.wait(aim, targets).finally(() => this.waits.delete(aim));
     this.waits.set(aim, wait);
     await wait;
+    // In a loop that is shorter than an injection may take, no moment can be chosen.
+    const canMiss = aim.moment === 'before-leader-cycle' && this.context.loopWaitMs > BEFORE_CYCLE_MS;
+    return canMiss && aim.leadMs === 0 && !isLasting(step) ? this.dueMs : undefined;
   }
 
   private async wait({ moment, leadMs, isDue }: Aim, [target]: readonly StackNode[]): Promise<void> {
     const { view, clock, signal, loopWaitMs } = this.context;
     const node = moment === 'after-own-cycle' && !isDue && leadMs === 0 ? target?.name : view.leader;
+    if (!isDue) this.dueMs = undefined;
     if (!node) return;
     if (isDue) {
-      const leftMs = this.dueMs - clock.now();
+      const leftMs = (this.dueMs ?? 0) - clock.now();
       if (moment !== 'before-leader-cycle' && leftMs > 0) await this.awaitCycle(node, leftMs + HELD_UP_MS);
       return;
     }

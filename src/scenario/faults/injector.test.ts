@@ -37,6 +37,11 @@ const inserted = (id: string) =>
   engine.storyOf(id).filter((line) => line.includes('iptables-restore --noflush <<') && !line.includes('0.0.0.0/0'))
     .length;
 
+it('records by when a fault had to be in force', async () => {
+  await injector.inject(kill, 0, () => Promise.resolve(1234));
+  expect(last('kill')).toMatchObject({ stage: 'effective', dueMs: 1234 });
+});
+
 describe('several faults on one node', () => {
   it('injects again what died with the container, before the heal of its death is over', async () => {
     await injector.inject(partition());

@@ -32,6 +32,7 @@ type EndCheck = Pick<FaultStage, 'checkedMs' | 'lapse' | 'unchecked'>;
 interface Beginning {
   stepNumber: number | undefined;
   dcsLeaders: readonly StackNode[];
+  dueMs: number | undefined;
   onArmed: () => void;
 }
 
@@ -111,14 +112,14 @@ export class Injector {
 
   /**
    * Injects on all nodes of the target at the same time. `number` is that of the step. `awaitMoment` is called
-   * with those nodes when all is prepared, and the injection follows at once.
+   * with those nodes when all is prepared, and the injection follows at once. It may return by when that has to work.
    * @returns when its hold has begun, if that was before now.
    * @throws the first failure, once all injections are over.
    */
   async inject(
     step: InjectedStep,
     number?: number,
-    awaitMoment?: (targets: readonly StackNode[]) => Promise<void>,
+    awaitMoment?: (targets: readonly StackNode[]) => Promise<number | undefined>,
   ): Promise<number | undefined> {
     const prepared = await this.prepare(step).catch((error: unknown) => {
       if (!step.optional || !(error instanceof EnvironmentError) || error.code !== 'TARGET_NOT_FOUND') throw error;
@@ -130,9 +131,10 @@ export class Injector {
       ('wholeHost' in step && step.wholeHost === true) || hitsSite(step) || targetsIn(step.target).length > 1;
     const hit = prepared.filter(({ alsoHits }) => hitsSeveral || alsoHits).flatMap(nodesOf);
     const leaders = await dcsLeadersAmong(hit, this.context.cluster);
-    if (prepared.length > 0) await awaitMoment?.(prepared.map(({ node }) => node));
+    const dueMs = prepared.length > 0 ? await awaitMoment?.(prepared.map(({ node }) => node)) : undefined;
+    const beginning = { stepNumber: number, dcsLeaders: leaders, dueMs };
     const begin = (injection: Injection) =>
-      this.untilArmed((onArmed) => this.begin(step, injection, { stepNumber: number, dcsLeaders: leaders, onArmed }));
+      this.untilArmed((onArmed) => this.begin(step, injection, { ...beginning, onArmed }));
     const results = await Promise.allSettled(prepared.map(begin));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure) throw failure.reason;
@@ -288,7 +290,7 @@ export class Injector {
   private async begin(
     step: InjectedStep,
     injection: Injection,
-    { stepNumber, dcsLeaders, onArmed }: Beginning,
+    { stepNumber, dcsLeaders, dueMs, onArmed }: Beginning,
   ): Promise<Proof | undefined> {
     const numbered = nodesOf(injection).map((node) => ({ node, number: (this.injections += 1) }));
     const { record } = this;
@@ -311,6 +313,7 @@ export class Injector {
           stage: name,
           ...(node === injection.node ? {} : { beside: injection.node.name }),
           ...(stepNumber === undefined ? {} : { step: stepNumber }),
+          ...(dueMs !== undefined && { dueMs }),
           ...(text === undefined ? {} : { proof: text }),
           ...(outcome === undefined ? {} : { outcome }),
           ...(refusedMs !== undefined && { refusedMs }),

@@ -2,7 +2,7 @@ import { faultSteps, type Injection } from '../../measure/events/injections.js';
 import { lapsedOf, mustLast } from '../../measure/events/lapses.js';
 import { defineCheck, inconclusive, pass } from '../check.js';
 import { describeFault } from '../../measure/describe-fault.js';
-import { plural } from '../../../core/units.js';
+import { formatDuration, plural } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
 
 const EXPECTED = 'every fault proven in force until its heal, and proven gone after it';
@@ -68,6 +68,8 @@ function shortcoming(
 ): string | null {
   if (failed) return `it failed${failed.proof === undefined ? '' : `, ${failed.proof}`}`;
   if (!effective) return 'the fault never took effect';
+  const lateMs = effective.t - (effective.dueMs ?? Infinity);
+  if (lateMs > 0) return `it took effect ${formatDuration(lateMs)} after its worst moment`;
   if (hadToLast && healing?.unchecked) return `it is unknown whether it lasted until its heal, ${healing.unchecked}`;
   return healIsAStep && !healed ? 'its heal was never proven' : null;
 }

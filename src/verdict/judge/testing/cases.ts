@@ -48,6 +48,13 @@ export function withEnd(builder: HistoryBuilder, end: Pick<FaultStage, 'lapse' |
   return healing.reduce((all, event) => all.add({ ...event, ...end }), builder.without(isHealing));
 }
 
+/** The history, with a time by which its fault had to be in force. */
+export function withDue(builder: HistoryBuilder, dueMs: number): HistoryBuilder {
+  const isFault = (event: NewEvent): boolean => event.kind === 'fault';
+  const stages = builder.events().filter(isFault);
+  return stages.reduce((all, event) => all.add({ ...event, dueMs } as NewEvent), builder.without(isFault));
+}
+
 export type Spoil = (builder: HistoryBuilder) => HistoryBuilder;
 const untouched: Spoil = (builder) => builder;
 const refused: Spoil = (builder) => builder.fails({ from: AT.killed + 5, to: AT.firstAck });
