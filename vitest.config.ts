@@ -16,15 +16,17 @@ const ALONE = ['scenarios/tests/**/alone/*.test.ts'];
 
 const unit = {
   testTimeout: 20_000,
-  setupFiles: support('low-priority', 'without-colour', 'without-engine', 'quiet-commands'),
+  setupFiles: support('without-colour', 'without-engine', 'quiet-commands'),
   // A process for each file would take twice as long as the tests themselves.
   isolate: false,
   // The judge's tests make many short-lived events.
   execArgv: ['--max-semi-space-size=64'],
+  // After `quick`: beside two clusters, either the unit tests miss their deadlines or the runs are inconclusive.
+  sequence: { groupOrder: 1 },
 };
 const real = { testTimeout: 900_000, hookTimeout: 300_000, setupFiles: support('without-colour', 'with-scope') };
-const severalAtOnce = { ...real, maxWorkers: STACKS, sequence: { groupOrder: 1 } };
-const oneAtATime = { ...real, fileParallelism: false, maxConcurrency: STACKS, sequence: { groupOrder: 2 } };
+const severalAtOnce = { ...real, maxWorkers: STACKS, sequence: { groupOrder: 2 } };
+const oneAtATime = { ...real, fileParallelism: false, maxConcurrency: STACKS, sequence: { groupOrder: 3 } };
 
 export default defineConfig(({ mode }) => {
   // `npm test` sets this mode. It has just built dist/.
@@ -32,12 +34,11 @@ export default defineConfig(({ mode }) => {
   const plugins = isQuick ? [useBuild] : [];
   return {
     test: {
-      // `quick` takes one worker, and another fills the time for which some unit tests wait.
-      maxWorkers: availableParallelism() + (isQuick ? 2 : 0),
+      // One more worker fills the time for which some unit tests wait.
+      maxWorkers: availableParallelism() + (isQuick ? 1 : 0),
       globalSetup: support('temporary-files'),
       reporters: [isQuick ? 'minimal' : 'default', skipReasons, scenarioTable],
       server: { deps: { external: [BUILT_FILES] } },
-      // Projects of the same groupOrder begin in the order of their names, so `quick` begins before the unit tests.
       projects: [
         { plugins, test: { ...real, name: 'quick', include: QUICK } },
         { plugins, test: { ...unit, name: 'unit', include: UNIT, exclude: [...OF_AUDIT, ...WITH_MOCKS] } },
