@@ -1,6 +1,6 @@
 import type { RunResult } from '../run-result.js';
 import { sentence } from '../../../core/words.js';
-import { findDefinition, type CheckName } from '../../checks/index.js';
+import { findCheck, findDefinition, type CheckName } from '../../checks/index.js';
 import type { Check } from '../../checks/result.js';
 import { describeSplitBrain, hasLoss, LOSS } from './harms.js';
 
@@ -21,6 +21,8 @@ const HEADINGS: { readonly [Name in CheckName]?: (result: RunResult) => string |
   'routed-split-brain': describeSplitBrain,
   'stale-writes': describeSplitBrain,
   timeline: describeMissedCourse,
+  'two-holders': ({ checks }) =>
+    findCheck(checks, 'two-holders')?.evidence.length !== 0 && 'Two hosts had the virtual IP.',
 };
 
 function describeMissedCourse({ leader, failovers }: RunResult): string {
