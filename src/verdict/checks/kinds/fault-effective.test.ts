@@ -16,7 +16,7 @@ it('a fault that comes after its worst moment does not pass', () => {
 
 it('such a run is repeated if the machine was busy', () => {
   const busy = withDue(leaderKill(), AT.killed - 1400).machine({ from: AT.killed - 3000, to: AT.drain });
-  expect(isExcusedByMachine({ result: judge(scenario(), busy.events()), failure: null } as never)).toBe(true);
+  expect(isExcusedByMachine({ result: judge(scenario(), busy.events()), failure: null })).toBe(true);
 });
 
 it('the harm of a late fault stands', () => {
