@@ -105,18 +105,21 @@ it('the accepted warnings of a6696469 mean the same', async () => {
   expect(await readAcceptances({ acceptFile: [storedPath('a6696469', 'accepted.yaml')] })).toEqual(request.accepted);
 });
 
-it('a game day of c45e3fa0 keeps its request, and a later one is compared with it', async () => {
-  const path = join(mkdtempSync(join(tmpdir(), 'released-')), '20260101T000000Z-1');
-  cpSync(storedPath('c45e3fa0', 'drill'), path, { recursive: true });
-  const stored = storedJson('c45e3fa0', 'drill/request.json') as { request: object };
-  writeFileSync(join(path, 'request.json'), JSON.stringify({ ...stored, directory: process.cwd() }));
-  expect(await readRequest(path, 'drill')).toMatchObject(stored.request);
+it.for(['c45e3fa0', '1458ad49'])(
+  'a game day of %s keeps its request, and a later one is compared with it',
+  async (release) => {
+    const path = join(mkdtempSync(join(tmpdir(), 'released-')), '20260101T000000Z-1');
+    cpSync(storedPath(release, 'drill'), path, { recursive: true });
+    const stored = storedJson(release, 'drill/request.json') as { request: object };
+    writeFileSync(join(path, 'request.json'), JSON.stringify({ ...stored, directory: process.cwd() }));
+    expect(await readRequest(path, 'drill')).toMatchObject(stored.request);
 
-  const result = storedJson('c45e3fa0', 'drill/drill.json') as AuditResult;
-  const { cluster = '', place = '' } = result.record ?? {};
-  const later = join(path, '..', '20990101T000000Z-1');
-  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(rename(result));
-});
+    const result = storedJson(release, 'drill/drill.json') as AuditResult;
+    const { cluster = '', place = '' } = result.record ?? {};
+    const later = join(path, '..', '20990101T000000Z-1');
+    expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(rename(result));
+  },
+);
 
 it("the run of c45e3fa0's game day is found, and printed, under the name of its scenario", async () => {
   const runs = await AuditStore.open(storedPath('c45e3fa0', 'drill'), 'drill').keptRuns('patroni-kill');

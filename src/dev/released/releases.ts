@@ -17,6 +17,7 @@ export const RELEASES: readonly string[] = [
   '8f677a18',
   '806aae7a',
   'c45e3fa0',
+  '1458ad49',
 ];
 
 export function storedPath(release: string, file: string): string {

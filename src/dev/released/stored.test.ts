@@ -123,12 +123,18 @@ it('a retracted pass of 0ee088fb that passes again is inconclusive', async () =>
   expect(stdout).toMatch(/^INCONCLUSIVE[^]*Repeat this run\. It was recorded by 0\.12\.0/);
 });
 
+it('the pass of a campaign of c45e3fa0 with --rto is retracted', async () => {
+  const reports = mkdtempSync(join(tmpdir(), 'released-'));
+  cpSync(storedPath('c45e3fa0', 'campaign.json'), join(reports, 'small', 'campaigns', 'one', 'campaign.json'));
+  expect((await reportCommand([reports], {})).exitCode).toBe(2);
+});
+
 it('the campaigns of all releases form one trend', async () => {
   const reports = mkdtempSync(join(tmpdir(), 'released-'));
   for (const release of RELEASES)
     cpSync(storedPath(release, 'campaign.json'), join(reports, 'small', 'campaigns', release, 'campaign.json'));
-  // The latest one has an RTO, and its pass is retracted.
-  expect((await reportCommand([reports], {})).exitCode).toBe(2);
+  // Only the latest one counts, so the retracted passes before it do not.
+  expect((await reportCommand([reports], {})).exitCode).toBe(0);
   const rows = readFileSync(join(reports, 'index.md'), 'utf8').match(
     /^\| 20.* \| [\d.]+ s \| [\d.]+ s \|.*Patroni 4/gm,
   );
@@ -154,17 +160,24 @@ it("a run of 806aae7a keeps its pass, its worst case and the user's names of the
 });
 
 it.for([
-  ['limits', 0],
-  ['drill/runs/patroni-killed', 1],
-  ['drill/runs/lead-returns', 0],
-] as const)('the run %s of c45e3fa0 keeps the verdict of each check, and its outages', async ([folder, exitCode]) => {
-  const { before, now } = await judgeAgain('c45e3fa0', folder, exitCode);
-  expect(now).toMatchObject({
-    // Only drills listed that the cluster had formed.
-    checks: before.checks.flatMap(({ name, verdict }) => (name === 'cluster-forms' ? [] : { name, verdict })),
-    outages: before.outages,
-  });
-});
+  ['limits', 'c45e3fa0', 0],
+  ['drill/runs/patroni-killed', 'c45e3fa0', 1],
+  ['drill/runs/lead-returns', 'c45e3fa0', 0],
+  ['limits', '1458ad49', 0],
+  ['brief', '1458ad49', 0],
+  ['drill/runs/patroni-kill', '1458ad49', 1],
+  ['drill/runs/lead-returns', '1458ad49', 0],
+] as const)(
+  'the run %s of %s keeps the verdict of each check, and its outages',
+  async ([folder, release, exitCode]) => {
+    const { before, now } = await judgeAgain(release, folder, exitCode);
+    expect(now).toMatchObject({
+      // Only drills listed that the cluster had formed.
+      checks: before.checks.flatMap(({ name, verdict }) => (name === 'cluster-forms' ? [] : { name, verdict })),
+      outages: before.outages,
+    });
+  },
+);
 
 it('the documents of 9d1bcd09 keep the version that recorded them', async () => {
   const { run } = unpackRun('9d1bcd09');
@@ -176,11 +189,10 @@ it('the documents of 9d1bcd09 keep the version that recorded them', async () => 
 });
 
 it.for(RELEASES.slice(1))('a stack file of %s means the same stack', async (release) => {
+  const file = await loadStackFile(storedPath(release, 'stack.yaml'));
   // Up to 0.16.0, a resolved stack had only the keys of its nodes.
-  const stack = await resolveStack({
-    ...(await loadStackFile(storedPath(release, 'stack.yaml'))),
-    nodeNames: undefined,
-  });
+  const hadNames = RELEASES.indexOf(release) > RELEASES.indexOf('c45e3fa0');
+  const stack = await resolveStack(hadNames ? file : { ...file, nodeNames: undefined });
   expect(stack).toMatchObject(storedJson(release, 'stack.resolved.json') as object);
 });
 
