@@ -39,8 +39,15 @@ function hasFound(check: Check, kind: HarmKind, result: RunResult): boolean {
   return check.verdict === 'fail' && (check.harms?.length ? check.harms.includes(kind) : kind === fallback);
 }
 
+/** After each of its runs, an audit asks some dozen times about every run so far. */
+const known = new WeakMap<RunResult, readonly Measure[]>();
+
 /** All that a run has measured. One that was aborted has only the harms that it proves. */
-export function measuresOf(result: RunResult): Measure[] {
+export function measuresOf(result: RunResult): readonly Measure[] {
+  return known.getOrInsertComputed(result, measureRun);
+}
+
+function measureRun(result: RunResult): Measure[] {
   const { noCluster, aborted, verdict, timings } = result;
   if (aborted && verdict !== 'fail') return [];
   const measures = noCluster ? readUnformed(noCluster).map((one) => ({ ...one, isHarm: true })) : measureChecks(result);

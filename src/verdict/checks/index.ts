@@ -103,9 +103,11 @@ export const LIMIT_RULES: readonly [Subject, LimitRule][] = CHECKS.flatMap(
   ({ limits = {} }) => Object.entries(limits) as [Subject, LimitRule][],
 ) satisfies [Unclaimed] extends [never] ? unknown : { missingInLimitsOfCheck: Unclaimed };
 
+const BY_NAME = new Map<string, CheckDefinition>(CHECKS.map((definition) => [definition.name, definition]));
+
 /** Undefined for a check that only another release has. */
 export function findDefinition(name: string): CheckDefinition | undefined {
-  return CHECKS.find((definition) => definition.name === name);
+  return BY_NAME.get(name);
 }
 
 /** Whether the check with that name has one of the tags. */

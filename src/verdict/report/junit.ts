@@ -21,7 +21,8 @@ export function renderJUnit(
   top?: { name: string; cases: readonly Case[]; stamp: VersionStamp },
 ): string {
   const suites = results.map((result, index) => {
-    const drawn = formatResult(result, contexts[index] ?? {}, { width: 80, color: false }).trimEnd();
+    const context = contexts[index];
+    const drawn = context ? draw(result, context) : drawnAlone.getOrInsertComputed(result, draw);
     return { result, drawn, cases: casesOf(result, drawn) };
   });
   const total = totals([top ?? [], suites].flat().flatMap(({ cases }) => cases));
@@ -41,6 +42,13 @@ export function renderJUnit(
     '</testsuites>',
     '',
   ].join('\n');
+}
+
+/** An audit writes its file again after each run. */
+const drawnAlone = new WeakMap<RunResult, string>();
+
+function draw(result: RunResult, context: ResultContext = {}): string {
+  return formatResult(result, context, { width: 80, color: false }).trimEnd();
 }
 
 export interface Case {

@@ -66,10 +66,12 @@ const KNOWN_NAMES = [
   ...'citus ctl dcs initdb log method post_bootstrap post_init site users'.split(' '),
 ];
 
+const ALL_PARAMETER_NAMES = new Set(parameterNames());
+
 /** Whether a key is one that Patroni or PostgreSQL reads somewhere, or a slip of one. Any other may be a new one. */
 export function isFamiliarKey(key: string): boolean {
   const name = newNameOf(key.split('.').at(-1) ?? '').toLowerCase();
-  if (BY_ROLE.test(name) || RECOVERY_PARAMETER.test(name) || parameterNames().includes(name)) return true;
+  if (BY_ROLE.test(name) || RECOVERY_PARAMETER.test(name) || ALL_PARAMETER_NAMES.has(name)) return true;
   return KNOWN_NAMES.some((known) => distance(known, name.replaceAll('-', '_')) <= Math.min(2, name.length / 3));
 }
 
