@@ -6,6 +6,7 @@ import type { CheckVerdict } from '../verdict/checks/result.js';
 import type { Objectives } from '../rules/rule.js';
 import type { Executor } from '../run/jobs/job.js';
 import { Audit } from './audit.js';
+import { Knowledge } from './findings/knowledge.js';
 import { readInput } from '../deployment/input/input.js';
 import { planAudit } from './plan/plan.js';
 import { AuditStore } from './twin/store.js';
@@ -23,7 +24,10 @@ interface Later {
   accepted?: Record<string, string>;
 }
 
-/** Audits Patroni's defaults, with made-up runs. `batches`: the runs that were started together. */
+/**
+ * Audits Patroni's defaults, with made-up runs, as if the list of failures had only these drills.
+ * `batches`: the runs that were started together.
+ */
 async function audit(drills: string, objectives: Objectives, before: NonNullable<Later['after']>, later: Later = {}) {
   const { after = before, rehearsal = { downMs: 0 }, sample } = later;
   const changes = new Set<string>();
@@ -48,7 +52,7 @@ async function audit(drills: string, objectives: Objectives, before: NonNullable
     },
   };
   const files = sample ? writeWithUnit(mkdtempSync(join(tmpdir(), 'audit-')), { change: sample }) : {};
-  const plan = await planAudit(await readInput(files), objectives, drills);
+  const plan = { ...(await planAudit(await readInput(files), objectives, drills)), leftOut: [] };
   const one = new Audit(chooseAllFixes(plan), request, store, (_options, _context, use) => use(executor));
   const quiet = () => undefined;
   const context = { signal: new AbortController().signal, log: quiet };
@@ -148,26 +152,33 @@ describe('a fix for an outage beyond the objective', () => {
 
 describe('a fix must not break what passed:', () => {
   const sample = all(drop('failsafe_mode'), drop('synchronous_mode_strict'));
+  const drills = 'etcd-quorum-loss,leader-network-loss,leader-kill,replica-kill';
   const objectives = { rtoMs: 45_000, rpoMs: 0 };
   const sound = { downMs: 1000 };
   const lacksFailsafe = (name: string): Seen =>
     name === 'etcd-quorum-loss' ? { downMs: 60_000, untilHeal: true } : sound;
   const changed = (batches: string[][]) => batches.flat().filter((name) => name.endsWith('changed'));
 
-  it('the drills on which a setting bears run again, and the rehearsal does not wait for the first', async () => {
-    const { batches, announced } = await audit('*', objectives, lacksFailsafe, {
+  it('a setting bears on some of the drills', async () => {
+    const files = writeWithUnit(mkdtempSync(join(tmpdir(), 'audit-')), { change: drop('failsafe_mode') });
+    const known = new Knowledge(chooseAllFixes(await planAudit(await readInput(files), objectives, '*')));
+    const repeated = known.drillsToRepeat(await known.change()).map(({ name }) => name);
+    const names = ['etcd-quorum-loss', 'etcd-leader-loss', 'leader-etcd-cut', 'dcs-returns-to-replicas'];
+    expect(repeated.toSorted()).toEqual([...names, 'leader-network-loss', 'short-cut', 'short-dcs-stall'].toSorted());
+  });
+
+  it('those run again, and the rehearsal does not wait for the first', async () => {
+    const { batches, announced } = await audit(drills, objectives, lacksFailsafe, {
       sample: drop('failsafe_mode'),
       after: sound,
     });
     expect(announced[0]).toEqual(batches.map(({ length }) => length));
     expect(batches[0]?.at(-1)).toBe('rehearsal');
-    const names = ['etcd-quorum-loss', 'etcd-leader-loss', 'leader-etcd-cut', 'dcs-returns-to-replicas'];
-    const more = ['leader-network-loss', 'short-cut', 'short-dcs-stall'];
-    expect(batches[1]?.toSorted()).toEqual([...names, ...more].map((name) => `${name} changed`).toSorted());
+    expect(batches[1]?.toSorted()).toEqual(['etcd-quorum-loss changed', 'leader-network-loss changed']);
   });
 
   it('each objective is shown before and after', async () => {
-    const page = await audit('*', objectives, lacksFailsafe, { sample, after: sound });
+    const page = await audit(drills, objectives, lacksFailsafe, { sample, after: sound });
     expect(page.objectives.map(({ state, after }) => `${state} ${after?.state}`)).toEqual([
       'missed met',
       ...['met met', 'met met', 'met met'],
@@ -182,7 +193,7 @@ describe('a fix must not break what passed:', () => {
   it('one that makes a drill miss an objective is taken out, and the others stay', async () => {
     const after = (name: string, round: number) =>
       round === 1 && name === 'replica-kill' ? { downMs: 50_000 } : sound;
-    const page = await audit('*', objectives, lacksFailsafe, { sample, after });
+    const page = await audit(drills, objectives, lacksFailsafe, { sample, after });
     expect(page.fixes).toEqual(['no-failsafe']);
     expect(page.remedies.editConfig).not.toContain('strict');
     expect(page.warnings).toMatchObject([
@@ -194,14 +205,14 @@ describe('a fix must not break what passed:', () => {
 
   it('so is a proven one', async () => {
     const after = (name: string) => (name === 'leader-network-loss' ? { ...sound, stale: 3 } : sound);
-    const page = await audit('*', objectives, lacksFailsafe, { sample: drop('failsafe_mode'), after });
+    const page = await audit(drills, objectives, lacksFailsafe, { sample: drop('failsafe_mode'), after });
     expect([page.runbook, page.findings[0]?.cause?.fix?.status]).toEqual([undefined, 'no-help']);
   });
 
   it('an objective whose drill has no result afterwards is undecided there', async () => {
     const after = (name: string): Seen =>
       name === 'leader-kill' ? { ...sound, checks: { 'lost-writes': 'inconclusive' } } : sound;
-    const { objectives: judged } = await audit('*', objectives, lacksFailsafe, { sample, after });
+    const { objectives: judged } = await audit(drills, objectives, lacksFailsafe, { sample, after });
     expect(judged[1]).toMatchObject({ name: 'rpo', state: 'met', after: { state: 'unknown' } });
   });
 });
@@ -277,8 +288,9 @@ describe('every run is kept, and counts:', () => {
   it('stale writes on a busy machine stand, although the repeat has none', async () => {
     const slow = { downMs: 50_000, stale: 121, isBusy: true, brokenOff: 'error' as const };
     const first = (name: string): Seen => (name === 'patroni-freeze' ? slow : sound);
-    const { store } = await audit('*', strict, first, { sample });
-    const page = await audit('*', strict, sound, { sample, store });
+    const drills = 'leader-kill,patroni-freeze,replica-kill';
+    const { store } = await audit(drills, strict, first, { sample });
+    const page = await audit(drills, strict, sound, { sample, store });
     expect(page.batches).toEqual([['patroni-freeze']]);
     expect(page.objectives.map(({ state }) => state)).toEqual(['met', 'met', 'missed', 'met']);
     expect(page.drills.find(({ name }) => name === 'patroni-freeze')).toMatchObject({
