@@ -32,8 +32,11 @@ export interface FaultStage extends Base {
   beside?: string;
   /** The node was hit with its host or as one of a list, and led the DCS at that time. */
   leadsDcs?: true;
-  /** The leader's HA cycle for which a brief fault had to be in force. After that, the fault is a kinder one. */
-  dueMs?: number;
+  /**
+   * The leader's HA cycle for which a brief fault had to be in force. After that, the fault is a kinder one.
+   * Null: no cycle was seen, so the fault came at an unknown moment.
+   */
+  dueMs?: number | null;
   /** The host gave up its virtual IPs, which it would not do in a real failure. */
   withdraws?: true;
   /** For `effective` of a dead host or a cut: no packet of the node reaches our clients, not even a reset. */

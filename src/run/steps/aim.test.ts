@@ -66,6 +66,14 @@ it.each([
   expect((await aimAt((request) => (request < 3 ? 1 : 2), { steps, loopWaitMs })).leftMs).toEqual(leftMs);
 });
 
+it.each([
+  ['a brief fault has no known moment', '5s', null],
+  ['a lasting fault needs none', '30s', undefined],
+])('without a cycle, %s', async (_what, hold, leftMs) => {
+  const steps = [{ fault: 'pause', target: 'all-dcs', hold }] as ScenarioInput['steps'];
+  expect((await aimAt(() => null, { steps, loopWaitMs: 1600 })).leftMs).toBe(leftMs);
+});
+
 it('an aim that failed is in the history', async () => {
   const { events } = await aimAt(() => null);
   expect(events).toMatchObject([{ kind: 'waited', what: 'worst-moment', reached: false }]);

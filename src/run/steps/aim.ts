@@ -9,6 +9,7 @@ import { awaitCycleEnd, type HaCycleContext } from './ha-cycle.js';
 import { planAims, type Aim } from './plan-aims.js';
 import type { RunOptions } from '../run-state.js';
 import type { RecordEvent } from '../../history/events.js';
+import type { FaultStage } from '../../history/fault-stage.js';
 
 /** A fault that aims at a cycle is asked for this long before it, since its injection takes time. */
 const BEFORE_CYCLE_MS = 1500;
@@ -35,8 +36,8 @@ export function createAimer({ scenario, settings, loopShare }: RunOptions, conte
 /** Lets the faults of a worst case wait for their moment. */
 export class Aimer {
   private readonly waits = new Map<Aim, Promise<void>>();
-  /** When the cycle for which the last faults were timed is to end; undefined if no cycle was seen. */
-  private dueMs: number | undefined;
+  /** When the cycle for which the last faults were timed is to end; null if no cycle was seen. */
+  private dueMs: FaultStage['dueMs'];
 
   constructor(
     private readonly aims: ReadonlyMap<FaultStep, Aim>,
@@ -48,7 +49,7 @@ export class Aimer {
    * @returns by when the fault has to be in force, if it would be kinder after that. A lasting fault meets the next cycle.
    * @throws as awaitCycleEnd, for the first fault of a run
    */
-  async awaitMoment(step: FaultStep, targets: readonly StackNode[]): Promise<number | undefined> {
+  async awaitMoment(step: FaultStep, targets: readonly StackNode[]): Promise<FaultStage['dueMs']> {
     const aim = this.aims.get(step);
     if (!aim) return undefined;
     const wait = this.waits.get(aim) ?? this.wait(aim, targets).finally(() => this.waits.delete(aim));
@@ -72,6 +73,7 @@ export class Aimer {
     const endedMs = await this.awaitCycle(node, view.lastFaultAt > 0 ? loopWaitMs + HELD_UP_MS : undefined);
     const marginMs = leadMs > 0 ? MARGIN_MS : 0;
     const aheadMs = leadMs + (moment === 'before-leader-cycle' ? BEFORE_CYCLE_MS : marginMs);
+    if (endedMs === undefined) this.dueMs = null;
     if (endedMs === undefined || aheadMs === 0) return;
     this.dueMs = findNextCycleMs(endedMs, loopWaitMs, clock.now() + aheadMs);
     await sleep(Math.max(0, this.dueMs - aheadMs - clock.now()), signal);

@@ -89,7 +89,7 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       const before = now(context);
       [last, changedMs] = [before, before.atMs];
       if (step.repeat) return lengthenFault(step, numbers.get(step), context);
-      const awaitMoment = async (targets: readonly StackNode[]): Promise<number | undefined> =>
+      const awaitMoment = async (targets: readonly StackNode[]): Promise<number | null | undefined> =>
         context.aimer?.awaitMoment(step, targets);
       const heldFromMs = await context.injector.inject(step, numbers.get(step), awaitMoment);
       track(step, step.id, context.view.lastFaultAt);

@@ -32,7 +32,7 @@ type EndCheck = Pick<FaultStage, 'checkedMs' | 'lapse' | 'unchecked'>;
 interface Beginning {
   stepNumber: number | undefined;
   dcsLeaders: readonly StackNode[];
-  dueMs: number | undefined;
+  dueMs: FaultStage['dueMs'];
   onArmed: () => void;
 }
 
@@ -119,7 +119,7 @@ export class Injector {
   async inject(
     step: InjectedStep,
     number?: number,
-    awaitMoment?: (targets: readonly StackNode[]) => Promise<number | undefined>,
+    awaitMoment?: (targets: readonly StackNode[]) => Promise<FaultStage['dueMs']>,
   ): Promise<number | undefined> {
     const prepared = await this.prepare(step).catch((error: unknown) => {
       if (!step.optional || !(error instanceof EnvironmentError) || error.code !== 'TARGET_NOT_FOUND') throw error;

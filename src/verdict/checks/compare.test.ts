@@ -245,15 +245,6 @@ describe('every sender', () => {
 describe('what a pass has not tested', () => {
   const list = (builder: HistoryBuilder, more: Partial<ScenarioInput> = {}) =>
     judge(askWorstCase(60_000, {}, more), builder.events()).notTested?.map(({ text }) => text);
-  const missed = {
-    kind: 'waited',
-    t: 9000,
-    unc: 0,
-    src: 'runner',
-    what: 'worst-moment',
-    fromMs: 0,
-    reached: false,
-  } as const;
 
   it('is a lagging replica, where an asynchronous cluster has met an RPO above 0', () => {
     const result = judge(
@@ -269,14 +260,6 @@ describe('what a pass has not tested', () => {
       [{ text: expect.stringMatching(/^A replica that lags/) as string }],
     ]);
     expect(list(leaderKill(), { userOptions: { rpoMs: 0 } })).toBeUndefined();
-  });
-
-  it('is the worst moment, if the aim failed and no timer makes up for that', () => {
-    const aimless = (timing: Timing) => timeOutage(timing).add({ ...missed, saw: 'no cycle was seen' });
-    expect(list(aimless({ keyGone: null, firstWrite: 2000 }))).toEqual([
-      expect.stringContaining('since no cycle was seen'),
-    ]);
-    expect(list(aimless({}))).toBeUndefined();
   });
 });
 

@@ -30,7 +30,6 @@ export function listNotTested(analysis: Analysis, hasFailed: boolean): NotTested
   const describers = [
     describeLaggingReplica,
     describeMomentOfLoss,
-    describeMissedAim,
     describeAddress,
     ...(hasFailed ? [] : ofPass),
     describeOwnTimeouts,
@@ -109,10 +108,3 @@ function describeLaggingReplica({ facts, limits, leadership }: Analysis): string
 
 export const LAGGING_REPLICA =
   'A replica that lags when it is promoted. Replication is asynchronous, and maximum_lag_on_failover limits the loss in bytes, not in seconds.';
-
-/** The worst case makes up for a fault that comes late. It cannot tell what a brief one would have done in time. */
-function describeMissedAim({ facts, routeOutages: [load] }: Analysis): string | undefined {
-  const missed = facts.waits.find(({ what, reached }) => what === 'worst-moment' && !reached);
-  const isMadeUp = load.records.some(({ timers }) => timers.some(({ used, isOfRouter }) => used && !isOfRouter));
-  return missed && !isMadeUp ? `The fault at its worst moment, since ${missed.saw}.` : undefined;
-}

@@ -14,7 +14,14 @@ it('a fault that comes after its worst moment does not pass', () => {
   });
 });
 
-it('such a run is repeated if the machine was busy', () => {
+it('a brief fault for which no cycle was seen does not pass', () => {
+  expect(judge(scenario(), withDue(leaderKill(), null).events())).toMatchObject({
+    verdict: 'inconclusive',
+    cause: expect.stringContaining('no cycle of the HA loop was seen') as string,
+  });
+});
+
+it('a late run is repeated if the machine was busy', () => {
   const busy = withDue(leaderKill(), AT.killed - 1400).machine({ from: AT.killed - 3000, to: AT.drain });
   expect(isExcusedByMachine({ result: judge(scenario(), busy.events()), failure: null })).toBe(true);
 });

@@ -68,6 +68,7 @@ function shortcoming(
 ): string | null {
   if (failed) return `it failed${failed.proof === undefined ? '' : `, ${failed.proof}`}`;
   if (!effective) return 'the fault never took effect';
+  if (effective.dueMs === null) return 'it came at an unknown moment, since no cycle of the HA loop was seen';
   const lateMs = effective.t - (effective.dueMs ?? Infinity);
   if (lateMs > 0) return `it took effect ${formatDuration(lateMs)} after its worst moment`;
   if (hadToLast && healing?.unchecked) return `it is unknown whether it lasted until its heal, ${healing.unchecked}`;

@@ -49,7 +49,7 @@ export function withEnd(builder: HistoryBuilder, end: Pick<FaultStage, 'lapse' |
 }
 
 /** The history, with a time by which its fault had to be in force. */
-export function withDue(builder: HistoryBuilder, dueMs: number): HistoryBuilder {
+export function withDue(builder: HistoryBuilder, dueMs: number | null): HistoryBuilder {
   const isFault = (event: NewEvent): boolean => event.kind === 'fault';
   const stages = builder.events().filter(isFault);
   return stages.reduce((all, event) => all.add({ ...event, dueMs } as NewEvent), builder.without(isFault));
