@@ -13,10 +13,13 @@ tags: [leader, network, failover, consul, vip]
 hazard: >
   Two nodes have the address until vip-manager has its answer. No setting of 1.0.2 closes this: `interval` does not bound
   a request that is under way.
-# vip-manager has its answer when the agent's keep-alive fails. On a used stack that can be before the failover:
-# docs/reference/findings.md#isolated-vip-manager.
+# On a used stack, the agent's connection to the servers may be younger than the agent.
 stack: { topology: consul, profile: fast, routes: [haproxy, vip-manager], fresh: true }
 steps:
+  # The cut follows one of the agent's keep-alives, which come every 30 s. vip-manager has its answer when the next
+  # one fails: docs/reference/findings.md#isolated-vip-manager.
+  - exec: until [ $(($(s6-svstat -o updownfor /run/service/consul) % 30 / 5)) = 1 ]; do sleep 1; done
+    timeout: 40s
   - fault: partition
     target: leader
     hold: until-failover
