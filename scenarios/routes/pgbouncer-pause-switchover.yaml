@@ -12,7 +12,10 @@ tags: [pgbouncer, operations, failover, routes]
 stack: { topology: routes, profile: fast, routes: [pgbouncer-haproxy], settings: { pgbouncerPoolMode: transaction } }
 steps:
   - { fault: pgbouncer-pause, target: pgbouncer-haproxy, id: paused }
-  - { fault: operation, target: leader, operation: switchover, hold: 3s }
+  - { fault: operation, target: leader, operation: switchover }
+  # The pause ends once HAProxy has followed, since the clients wait for no more than 5 s.
+  - { waitForLog: { matches: 'postgres_rw/\S+ is UP' }, target: haproxy }
+  - { waitForLog: { matches: 'postgres_rw/\S+ is DOWN' }, target: haproxy }
   - heal: paused
   - wait: 5s
 expect:
