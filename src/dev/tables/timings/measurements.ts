@@ -27,7 +27,11 @@ const DEAD_LEADER = defineOutage('dead', 'The leader dies', 'leader-kill', ...DE
 export const FAILURES = [
   DEAD_LEADER,
   defineOutage('cut', 'The leader loses its network', 'leader-network-loss', ...DEFAULTS),
-  defineOutage('crash', 'PostgreSQL crashes on the leader', 'postmaster-kill', ...DEFAULTS),
+  // Beside a second cluster, PostgreSQL's start takes several times as long.
+  {
+    ...defineOutage('crash', 'PostgreSQL crashes on the leader', 'postmaster-kill', ...DEFAULTS),
+    isHeavy: true as const,
+  },
   defineOutage('stop', 'The leader is shut down', 'leader-stop', ...DEFAULTS),
   defineOutage('switchover', 'A planned switchover', 'switchover', ...DEFAULTS),
 ];
