@@ -94,8 +94,9 @@ it('a run of 4a6b0fd6 with a service is judged as it was, although it has no pro
   expect(now.clients).toMatchObject(before.clients ?? []);
 });
 
-it('a run of 0ee088fb with --config, --rto and --rpo is judged as it was, and keeps those options', async () => {
-  const { before, now } = await judgeAgain('0ee088fb', 'limits');
+it('a run of 0ee088fb with --config, --rto and --rpo keeps its figures and those options', async () => {
+  // Its worst case misses the limit.
+  const { before, now } = await judgeAgain('0ee088fb', 'limits', 1);
   expect(now).toMatchObject({
     userOptions: { config: ['db1.yml'], rtoMs: 30_000, rpoMs: 0 },
     writes: before.writes,
@@ -118,9 +119,9 @@ it('the pass of 10c6b741 with --rto, which the next release retracted, has to be
   });
 });
 
-it('a retracted pass of 0ee088fb that passes again is inconclusive', async () => {
-  const { stdout } = await replayCommand(unpackRun('0ee088fb', 'limits').run);
-  expect(stdout).toMatch(/^INCONCLUSIVE[^]*Repeat this run\. It was recorded by 0\.12\.0/);
+it('a retracted pass of 806aae7a that passes again is inconclusive', async () => {
+  const { stdout } = await replayCommand(unpackRun('806aae7a', 'limits').run);
+  expect(stdout).toMatch(/^INCONCLUSIVE[^]*Repeat this run\. It was recorded by 0\.15\.0/);
 });
 
 it('the pass of a campaign of c45e3fa0 with --rto is retracted', async () => {
@@ -174,7 +175,10 @@ it.for([
     expect(now).toMatchObject({
       // Only drills listed that the cluster had formed.
       checks: before.checks.flatMap(({ name, verdict }) => (name === 'cluster-forms' ? [] : { name, verdict })),
-      outages: before.outages,
+      // That drill had no limit, so its record lacked the worst case.
+      outages: folder.endsWith('patroni-killed')
+        ? [{ ...before.outages[0], unused: [{ of: "HAProxy's checks" }], worstMs: expect.closeTo(19_999, 0) as number }]
+        : before.outages,
     });
   },
 );

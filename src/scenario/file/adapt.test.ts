@@ -106,15 +106,22 @@ describe('a dead leader', () => {
   const sharing = configure({ layout: { sharedHosts: [['patroni1', 'dcs1']] } });
   const limit = { userOptions: { rtoMs: 30_000 } };
 
-  it('takes its host along if a limit is given', async () => {
-    const { steps, isWorstCase } = await load('leader-kill', { ...sharing, ...limit });
+  it.each<[string, string, Choices]>([
+    ['with a limit', 'leader-kill', limit],
+    ['without a limit', 'leader-kill', {}],
+    ['outside the list of failures', 'leader-pause', {}],
+  ])('takes its host along %s', async (_when, name, choices) => {
+    const { steps, isWorstCase } = await load(name, { ...sharing, ...choices });
     expect([steps[0], isWorstCase]).toEqual([expect.objectContaining({ wholeHost: true }), true]);
   });
 
-  it.each<[string, Choices]>([
-    ['without a limit', sharing],
-    ['on a real cluster', { userStack: usersStack({ sharesHosts: true }), ...limit }],
-  ])('is hit as written %s', async (_when, choices) => {
+  it.each([{}, limit])('is a worst case on our own stack only in the list of failures, with %j', async (choices) => {
+    const loaded = await Promise.all(['leader-kill', 'leader-pause'].map((name) => load(name, choices)));
+    expect(loaded.map(({ isWorstCase }) => isWorstCase)).toEqual([true, undefined]);
+  });
+
+  it('is hit as written on a real cluster', async () => {
+    const choices = { userStack: usersStack({ sharesHosts: true }), ...limit };
     expect((await load('leader-kill', choices)).steps).toEqual((await load('leader-kill', {})).steps);
   });
 

@@ -27,12 +27,12 @@ export const builtInShape = {
     .literal(true)
     .optional()
     .meta({ readOnly: true })
-    .describe("Its limit on `writeOutage` is that of the built-in scenario, not the user's: written by the harness."),
+    .describe("Its expectations are those of a built-in scenario, not the user's: written by the harness."),
   isWorstCase: z
     .literal(true)
     .optional()
     .meta({ readOnly: true })
-    .describe('Its faults strike at their worst moment, since a limit was given: written by the harness.'),
+    .describe('Its faults strike at their worst moment and in their worst place: written by the harness.'),
   departures: z
     .array(departureSchema)
     .optional()

@@ -139,7 +139,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     const message = 'expected a `change` at the top of the scenario for this step';
     throw refusal(file, [{ ...source.at(['steps', changeAt]), message }], INVALID);
   }
-  if (!hasRun) delete scenario.hasBuiltInLimit;
+  if (!hasRun && !scenario.isWorstCase) delete scenario.hasBuiltInLimit;
   if (await hasBuiltInLimit(scenario, file)) scenario.hasBuiltInLimit = true;
   const writtenStack = scenario.stack;
   if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
@@ -201,8 +201,6 @@ function locateUsersTexts(scenario: Scenario, source: YamlSource): void {
 }
 
 async function hasBuiltInLimit(scenario: Scenario, file: string): Promise<boolean> {
-  const { writeOutage, readOutage, clients } = scenario.expect;
-  if (typeof writeOutage === 'string' && typeof readOutage === 'string' && !clients) return false;
   return file === fileOfScenario(scenario.name) || (await builtInLike(scenario)) !== undefined;
 }
 
@@ -238,7 +236,8 @@ async function builtInLike({ name, steps, expect }: Scenario): Promise<Scenario 
  * expectations that the user has edited since.
  */
 async function forgetEarlierRun(scenario: Scenario, hasOtherStack: boolean): Promise<void> {
-  const isFitted = scenario.departures !== undefined || (scenario.isWorstCase && scenario.userOptions) !== undefined;
+  const { departures, isWorstCase, userOptions, hasBuiltInLimit: isOurs } = scenario;
+  const isFitted = (departures ?? (isWorstCase && (userOptions ?? isOurs))) !== undefined;
   const file = isFitted ? fileOfScenario(scenario.name) : undefined;
   const original = file === undefined ? undefined : await loadScenarioFile(file, { hasRun: true });
   const isUnedited = isDeepStrictEqual(original?.scenario.expect, scenario.expect);
@@ -248,6 +247,7 @@ async function forgetEarlierRun(scenario: Scenario, hasOtherStack: boolean): Pro
   delete scenario.departures;
   delete scenario.adapted;
   delete scenario.isWorstCase;
+  delete scenario.hasBuiltInLimit;
 }
 
 /**

@@ -76,15 +76,17 @@ export async function loadToRun(
   refuseMasked(loaded);
   if (!builtIn && hasCommandStep(scenario)) scenario.stack = isolateByDefault(scenario.stack);
   if (userOptions) scenario.userOptions = { ...scenario.userOptions, ...userOptions };
-  const { rtoMs, rpoMs } = scenario.userOptions ?? {};
-  if (builtIn && (rtoMs ?? rpoMs) !== undefined) makeWorstCase(scenario);
   // A figure for reads holds only on the route for which it was written.
   const isOnOtherRoute = routes !== undefined || scenario.stack.topology !== builtIn?.stack.topology;
   const isOtherCluster =
     (userStack ?? furtherSettings) !== undefined || (isOnOtherRoute && typeof builtIn?.expect.readOutage === 'object');
-  // A scenario for a running cluster was adapted when it was read.
-  if (builtIn && !scenario.stack.project && (isOtherCluster || (await hasOtherSettings(scenario, builtIn))))
-    await adaptToConfiguration(scenario, builtIn);
+  if (builtIn) {
+    const needsAdapting = isOtherCluster || (await hasOtherSettings(scenario, builtIn));
+    // Outside the list of failures, a scenario on its own stack is a demonstration, with its own timing.
+    if (needsAdapting || builtIn.acceptance) makeWorstCase(scenario);
+    // A scenario for a running cluster was adapted when it was read.
+    if (needsAdapting && !scenario.stack.project) await adaptToConfiguration(scenario, builtIn);
+  }
   if (!chosen.awaitsCluster) await consultRules?.(scenario);
   await pinSource(scenario);
   // The routes of a user's cluster are known only with its stack.

@@ -47,8 +47,11 @@ describe('an outage of 34.3 s, with a floor of 38.5 s and a worst case of 38.8 s
     expect(checkOf('write-outage', drill, timeOutage()).verdict).toBe('fail');
   });
 
-  it("counts as measured in the user's own scenario, and against a scenario's own limit", () => {
-    expect(check(36_000, timeOutage(), { isWorstCase: undefined }).verdict).toBe('pass');
+  it("counts at its worst in the user's own scenario and test too", () => {
+    expect(check(36_000, timeOutage(), { isWorstCase: undefined }).verdict).toBe('fail');
+  });
+
+  it("counts as measured against a scenario's own limit", () => {
     expect(check(60_000, timeOutage(), { expect: { leader: 'any', writeOutage: '< 36s' } }).verdict).toBe('pass');
   });
 

@@ -7,6 +7,7 @@ import { findDefinition, hasTag } from './index.js';
 import { sentence } from '../../core/words.js';
 import { foldVerdicts } from './fold.js';
 import { canTurn } from './turning-doubts.js';
+import { isAboutCluster } from '../model/limit.js';
 
 /** A note is an inconclusive check that the run can do without. */
 export type Decision = CheckVerdict | 'note';
@@ -27,7 +28,7 @@ export function listStandingFailures({ facts: { aborted }, scenario }: Analysis,
   if (!aborted) return [];
   const failed = checks.filter(({ name, verdict }) => verdict === 'fail' && name !== 'nothing-left-behind');
   if (aborted.noCluster) return [...failed, ...checks.filter(dependsOnFiles)];
-  const isOfUsersCluster = (scenario.isBuiltIn ?? scenario.isWorstCase ?? scenario.stack.project) !== undefined;
+  const isOfUsersCluster = isAboutCluster(scenario) || scenario.stack.project !== undefined;
   if (isOfUsersCluster || aborted.reason === 'inconclusive') return failed;
   return failed.filter((check) => check.name === 'assertions' || (aborted.reason === 'error' && isSeenHarm(check)));
 }

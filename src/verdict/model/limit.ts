@@ -31,3 +31,14 @@ export interface LimitsInForce {
   /** The limit in force for each subject. */
   limits: Readonly<Partial<Record<Subject, Limit>>>;
 }
+
+/** Whether the user gave `--rto` or `--rpo` to a built-in scenario. */
+export function isAskedByLimit({ hasBuiltInLimit, isWorstCase, userOptions }: Scenario): boolean {
+  return (hasBuiltInLimit ?? isWorstCase) === true && (userOptions?.rtoMs ?? userOptions?.rpoMs) !== undefined;
+}
+
+/** Whether a built-in scenario asks how a cluster copes with its failure, and does not demonstrate what ours does. */
+export function isAboutCluster(scenario: Scenario): boolean {
+  const { isBuiltIn, hasBuiltInLimit, isWorstCase } = scenario;
+  return isBuiltIn ?? (hasBuiltInLimit ? isAskedByLimit(scenario) : isWorstCase === true);
+}

@@ -16,6 +16,7 @@ import { firstIds } from '../../measure/events/first-ids.js';
 import { isLostWithSite, expectedOf } from '../../measure/writes/expected-loss.js';
 import { findMax } from '../../../core/extremes.js';
 import { formatWhen } from '../../measure/events/fault-clock.js';
+import { isAboutCluster } from '../../model/limit.js';
 
 /** Acknowledged writes that the final leader does not have. */
 export const lostWrites = defineCheck({
@@ -51,11 +52,7 @@ export const lostWrites = defineCheck({
     const expected = expectation === 'bounded' ? 'within the bound of asynchronous replication' : String(expectation);
     if (!ledger.truth && !ledger.isWiped) return inconclusive(expected, '–', leaderUnread(analysis));
     // No setting bounds what applications lose at a second primary.
-    if (
-      (analysis.scenario.isBuiltIn ?? analysis.scenario.isWorstCase) &&
-      ledger.lost.length > 0 &&
-      analysis.splitBrain.routedStale.length > 0
-    )
+    if (isAboutCluster(analysis.scenario) && ledger.lost.length > 0 && analysis.splitBrain.routedStale.length > 0)
       return fail(
         'none at a second primary',
         String(ledger.lost.length),

@@ -12,6 +12,7 @@ import { frozenLeader, leaderKill } from '../../judge/testing/cases.js';
 import { inForce } from '../../judge/testing/in-force.js';
 import { applyWithoutOptions } from './apply-limits.js';
 import { listLimits } from './list-limits.js';
+import { makeWorstCase } from '../../../scenario/file/worst-case.js';
 
 const FAILSAFE: Shape = { settings: { failsafeMode: true } };
 const SYNC: Shape = { settings: { synchronousMode: true } };
@@ -86,7 +87,7 @@ describe('each built-in scenario', { timeout: 120_000 }, () => {
 
   it('demands no harm when the user asks, and is unchanged by a setting that it has already', async () => {
     for (const { scenario, file } of await loadScenarios()) {
-      for (const asked of [{ isBuiltIn: true }, { isWorstCase: true, userOptions: {} }] as const) {
+      for (const asked of [{ isBuiltIn: true }, { userOptions: { rpoMs: 1000 } }] as const) {
         const { watchdogResets: _resets, ...limits } = inForce({ ...scenario, ...asked }).expect;
         expect(
           listComparisons(limits).filter((one) => !one.holds(0)),
@@ -96,6 +97,7 @@ describe('each built-in scenario', { timeout: 120_000 }, () => {
       }
       if (scenario.stack.versions) continue;
       const same = await loadToRun(file, { settings: { ttl: (await readSettings(scenario)).ttl } });
+      if (scenario.acceptance) makeWorstCase(scenario);
       expect([inForce(same).expect, same.steps], file).toEqual([scenario.expect, scenario.steps]);
     }
   });

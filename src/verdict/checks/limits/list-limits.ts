@@ -7,7 +7,7 @@ import { LIMIT_RULES } from '../index.js';
 import { isDemand, type Bounds, type LimitRule, type Replacement } from './limit.js';
 import { listOptionLimits } from './objectives.js';
 import { listAllDepartures } from './predictions.js';
-import type { Expect, Limit, Origin, Subject } from '../../model/limit.js';
+import { isAskedByLimit, type Expect, type Limit, type Origin, type Subject } from '../../model/limit.js';
 
 /** All that a run is held to. */
 export interface LimitList {
@@ -50,11 +50,6 @@ function addClientLimits({ limits }: LimitList, { clientLimits }: Scenario): voi
   const bound = { ...(limit.bound as Expect['clients']) };
   for (const [name, own] of Object.entries(clientLimits)) bound[name] = { ...bound[name], ...own };
   Object.assign(limit, { bound, origin: 'user' });
-}
-
-/** Whether the user gave a limit to a built-in scenario. */
-function isAskedByLimit({ isWorstCase, userOptions }: Scenario): boolean {
-  return isWorstCase === true && userOptions !== undefined;
 }
 
 /** A later replacement overrules an earlier one. */

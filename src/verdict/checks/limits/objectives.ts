@@ -26,7 +26,7 @@ function limitLoss(rpoMs: number): Comparison {
 }
 
 /** Returns the limits of `--rto` and `--rpo`. */
-export function listOptionLimits({ userOptions, isWorstCase }: Scenario, own: Expect['clients']): Limit[] {
+export function listOptionLimits({ userOptions }: Scenario, own: Expect['clients']): Limit[] {
   const { rtoMs, rpoMs }: UserOptions = userOptions ?? {};
   if ((rtoMs ?? rpoMs) === undefined) return [];
   const outage = rtoMs === undefined ? undefined : limitOutage(rtoMs);
@@ -36,7 +36,8 @@ export function listOptionLimits({ userOptions, isWorstCase }: Scenario, own: Ex
   const ofUser = { origin: 'user', isOption: true } as const;
   const limits: Limit[] = [{ subject: 'clients', bound: Object.fromEntries(clients), ...ofUser }];
   // A length could never be shown to be 0.
-  if (outage) limits.push({ subject: 'writeOutage', bound: rtoMs === 0 ? 'none' : outage, ...ofUser, isWorstCase });
+  if (outage)
+    limits.push({ subject: 'writeOutage', bound: rtoMs === 0 ? 'none' : outage, ...ofUser, isWorstCase: true });
   if (lost) limits.push({ subject: 'lostWrites', bound: lost, ...ofUser });
   return limits;
 }

@@ -85,7 +85,7 @@ function recordDowntime(
     lateMs: harness.late.length > 0 ? harness.maxLoopDelayMs : undefined,
     evidence: first ? [last.id, first.id] : [last.id],
   };
-  return analysis.limits.writeOutage?.isWorstCase ? record : dropUnused(record);
+  return (analysis.scenario.isWorstCase ?? analysis.limits.writeOutage?.isWorstCase) ? record : dropUnused(record);
 }
 
 /** Whether Patroni's supervisor had to start it again during the outage. */

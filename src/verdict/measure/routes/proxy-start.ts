@@ -5,6 +5,7 @@ import { faultOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import type { Injection } from '../events/injections.js';
 import { findMax, findMin } from '../../../core/extremes.js';
+import { isAboutCluster } from '../../model/limit.js';
 
 /** A container or a host counts as healed before its proxy listens. */
 const START_MS = 5000;
@@ -23,7 +24,7 @@ interface EarlyMisroutes {
  */
 export function findEarlyMisroutes(analysis: Analysis): EarlyMisroutes | undefined {
   const { scenario, routes } = analysis;
-  if (!(scenario.isWorstCase ?? scenario.isBuiltIn)) return undefined;
+  if (!isAboutCluster(scenario)) return undefined;
   const bursts = (routes.length === 0 ? [analysis] : routes).flatMap((route) => listBursts(route, analysis));
   if (bursts.length === 0) return undefined;
   return { writes: [...new Set(bursts.flatMap(({ writes }) => writes))], ms: findMax(bursts.map(({ ms }) => ms)) };
