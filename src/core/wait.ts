@@ -1,4 +1,5 @@
 import { EnvironmentError, messageOf, NotPossibleError } from './errors.js';
+import { nameWait, type Wait } from './open-waits.js';
 import { timeout } from './timeouts.js';
 
 /** Resolves after `ms`. Rejects with the signal's reason as soon as the signal is aborted. */
@@ -52,7 +53,12 @@ export class WaitTimeout extends EnvironmentError {
  * @throws EnvironmentError `WAIT_TIMEOUT` with the deadline and what was last seen. An error of `check` counts as
  *   "seen", except for a NotPossibleError, which no wait can change.
  */
-export async function waitFor<T>(check: () => Promise<Seen<T>> | Seen<T>, options: WaitOptions): Promise<T> {
+export function waitFor<T>(check: () => Promise<Seen<T>> | Seen<T>, options: WaitOptions): Promise<T> {
+  const wait: Wait = { what: options.what, timeoutMs: options.timeoutMs };
+  return nameWait(wait, () => poll(check, options, wait));
+}
+
+async function poll<T>(check: () => Promise<Seen<T>> | Seen<T>, options: WaitOptions, wait: Wait): Promise<T> {
   const { what, timeoutMs, intervalMs = 100, signal } = options;
   const startedAt = performance.now();
   let saw = 'nothing';
@@ -66,6 +72,7 @@ export async function waitFor<T>(check: () => Promise<Seen<T>> | Seen<T>, option
       if (error instanceof NotPossibleError) throw error;
       saw = messageOf(error);
     }
+    wait.saw = saw;
     if (performance.now() - startedAt >= timeoutMs) break;
     await sleep(intervalMs, signal);
   }
@@ -96,7 +103,7 @@ export async function within<T>(work: Promise<T>, what: string, timeoutMs: numbe
     );
   });
   try {
-    return await Promise.race([work, deadline]);
+    return await nameWait({ what, timeoutMs }, () => Promise.race([work, deadline]));
   } finally {
     clearTimeout(timer);
   }

@@ -1,3 +1,4 @@
+import type { Wait } from '../core/open-waits.js';
 import type { ClientEvent } from './client.js';
 import type { ConsumerRead, ConsumerState } from './consumer.js';
 import type { Decision, ListedStandbys, NoDecisions } from './decision.js';
@@ -302,6 +303,12 @@ export interface Waited extends Base {
   isCutShort?: true;
 }
 
+/** The run has been silent for a while, and says what it waits for. The judge does not read this. */
+interface Waiting extends Base, Wait {
+  kind: 'waiting';
+  fromMs: number;
+}
+
 /** The end of an HA cycle in which the leader has renewed its key. Only a fault that is repeated records it. */
 export interface HaCycle extends Base {
   kind: 'ha-cycle';
@@ -365,6 +372,7 @@ export type HistoryEvent =
   | Bootstrap
   | DataEvent
   | Waited
+  | Waiting
   | HaCycle
   | FaultArmed
   | Aborted

@@ -9,6 +9,7 @@ import type { HistoryEvent, RecordEvent, RunPhase, Aborted } from '../history/ev
 import { Recorder } from '../history/recorder.js';
 import type { RunResult } from '../verdict/explain/run-result.js';
 import { engineAnswers } from '../infra/docker/engine.js';
+import { announceWaits } from './observe/announce-waits.js';
 import { observeMachine } from './observe/machine.js';
 import { explainByMachine } from './stack/busy-machine.js';
 import { createRunDirectory, type RunDirectory } from './output/directory.js';
@@ -55,7 +56,7 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const run = new Run(options, directory, recorder, origin, signal, (error) => stop.abort(error), startedAt);
   // Loaded while the stack goes down, when this thread has nothing else to do.
   const loadJudge = () => Promise.all([import('../verdict/judge/judge.js'), import('./output/reports.js')]);
-  const ended = await run.carryOut(() => void loadJudge().catch(() => undefined));
+  const ended = await announceWaits(run, () => run.carryOut(() => void loadJudge().catch(() => undefined)));
   await recorder.close();
   const [{ judge }, { writeReports }] = await loadJudge();
   // A run that ended before it had a stack has neither in its history.

@@ -2,6 +2,7 @@ import { createLogUpdate } from 'log-update';
 import type { HistoryEvent } from '../../history/events.js';
 import {
   advance,
+  briefReporter,
   initialLiveState,
   plainReporter,
   reduceLive,
@@ -26,12 +27,10 @@ export function printMessage(text: string): void {
 
 /**
  * Prints lines, and on a terminal the view of the cluster below them. With `printEvents` false, events update the view
- * but only the loading of data prints lines: for many runs in a row. Without `verbose`, only faults and milestones get a line.
+ * but only the loading of data and long waits print lines: for many runs in a row. Without `verbose`, only faults and milestones get a line.
  */
 export function openScreen(plan: LivePlan, printEvents = true, verbose = false): RunView {
-  const reporter = printEvents
-    ? plainReporter({ verbose, width: measureStderr() })
-    : (event: HistoryEvent) => (event.kind === 'data-progress' ? `data: ${event.text}` : null);
+  const reporter = printEvents ? plainReporter({ verbose, width: measureStderr() }) : briefReporter(plan.scenario);
   const { stderr } = process;
   let state = initialLiveState(plan);
   let lastEvent = { t: 0, seenAt: performance.now() };

@@ -35,7 +35,7 @@ const ORDER = Object.entries({
 /** The packages that the judge and the reports may load. Any other one counts as a driver. */
 const HARMLESS_PACKAGES = [
   ...['zod', 'yaml', 'asciichart', 'picocolors', 'fastest-levenshtein', 'diff'],
-  ...['node:crypto', 'node:fs', 'node:os', 'node:path', 'node:url', 'node:util'],
+  ...['node:async_hooks', 'node:crypto', 'node:fs', 'node:os', 'node:path', 'node:url', 'node:util'],
 ];
 
 /** Our own code that acts on a cluster, even where it is given its connection and imports none. */

@@ -1,3 +1,4 @@
+import { nameWait } from '../../core/open-waits.js';
 import { sleep } from '../../core/wait.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { StepContext } from '../steps/run-steps.js';
@@ -32,5 +33,5 @@ export async function awaitLateOutage(
     while (clock.now() < endMs && (findLastMs() ?? 0) < beganMs) await sleep(20, signal);
     return clock.now() - lastMs >= silentMs;
   });
-  return (await Promise.all(waits)).includes(true);
+  return (await nameWait({ what: 'the end of a late outage' }, () => Promise.all(waits))).includes(true);
 }

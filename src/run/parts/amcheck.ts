@@ -1,4 +1,5 @@
 import { formatList } from '../../core/words.js';
+import { nameWait } from '../../core/open-waits.js';
 import type { AmcheckResult } from '../../history/data.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
 import { checkNodes } from '../data/amcheck.js';
@@ -19,7 +20,9 @@ export function amcheck(run: RunState): PartHooks {
       const read = events.flatMap((event) => (event.kind === 'final-read' && event.ok ? event.node : []));
       const members = Object.fromEntries(Object.entries(targets.direct).filter(([node]) => read.includes(node)));
       const record = (result: AmcheckResult): void => run.record({ kind: 'amcheck', ...stamp(run, 'data'), ...result });
-      await withoutApplyDelay(settings, targets, () => checkNodes(nodes, members, run.signal, record));
+      await withoutApplyDelay(settings, targets, () =>
+        nameWait({ what: 'amcheck' }, () => checkNodes(nodes, members, run.signal, record)),
+      );
     },
   };
 }

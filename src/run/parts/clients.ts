@@ -1,4 +1,5 @@
 import { UsageError } from '../../core/errors.js';
+import { nameWait } from '../../core/open-waits.js';
 import { FIRST_CLIENT_WRITER, type StatementError } from '../../history/client.js';
 import { clientsOf } from '../../scenario/clients/schema.js';
 import { clientRouteIssues } from '../../scenario/file/checks/clients.js';
@@ -52,7 +53,11 @@ export function clients(run: RunState): PartHooks {
     },
     beforeDrain: async () => {
       const times = { faultMs: findFaultMs(run), healthyMs: findHealthyMs(run) };
-      await Promise.all(all.map((one) => one.stopWhenRecovered({ ...times, listErrors: () => listErrors(one) })));
+      const stop = (one: RunningClient): Promise<void> =>
+        nameWait({ what: `${one.client.name} to recover` }, () =>
+          one.stopWhenRecovered({ ...times, listErrors: () => listErrors(one) }),
+        );
+      await Promise.all(all.map(stop));
     },
     afterFinalRead: async () => {
       for (const one of all) await one.program.readWrites?.();

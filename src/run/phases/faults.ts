@@ -1,3 +1,4 @@
+import { nameWait } from '../../core/open-waits.js';
 import { outlastOutage, outlastRto } from '../load/outlast-rto.js';
 import { runSteadyPhase } from '../load/steady.js';
 import type { RunState } from '../run-state.js';
@@ -36,10 +37,12 @@ export async function injectFaults(run: RunState, loaded: UnderLoad): Promise<vo
         await awaitPreemption(run, stack.cluster);
         return awaitRecovered(run, loaded);
       },
-      outlastRto: () => outlastRto(scenario, patient),
+      outlastRto: () => nameWait({ what: 'all sessions to write again' }, () => outlastRto(scenario, patient)),
       aimer: createAimer(options, { ...loop, view, record }),
       outlastOutage: (isUntilFailover) =>
-        outlastOutage(scenario, { ...patient, loop: followHaLoop(loop) }, isUntilFailover),
+        nameWait({ what: 'writes to come back before the heal' }, () =>
+          outlastOutage(scenario, { ...patient, loop: followHaLoop(loop) }, isUntilFailover),
+        ),
       readNewLeader: target.readNewLeader,
     },
   );

@@ -1,3 +1,4 @@
+import { nameWait } from '../../core/open-waits.js';
 import { sleep } from '../../core/wait.js';
 import { hasUsersProxy } from '../../scenario/file/users-proxy.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
@@ -26,7 +27,7 @@ export async function recover(run: RunState, loaded: UnderLoad, readBefore: Clus
   await awaitRoutes(safeRoutes(scenario.stack, stack.cluster.topology), view, 'routes', waits);
   await sleep(scenario.after.ms, signal);
   if (isWhole && (await awaitLateOutage(scenario, patient, wholeMs))) isWhole = await awaitRecovered(run, loaded);
-  if (isWhole) await awaitAnswers(scenario, patient);
+  if (isWhole) await nameWait({ what: 'answers to all sessions' }, () => awaitAnswers(scenario, patient));
   await target.readNewLeader?.();
   const settledMs = clock.now();
   for (const part of parts) await part.beforeDrain?.(stack);

@@ -1,4 +1,5 @@
 import { awaitArchiver } from '../../cluster/state/await-archiver.js';
+import { nameWait } from '../../core/open-waits.js';
 import { primaryOf } from '../../cluster/state/kind.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { sleep } from '../../core/wait.js';
@@ -19,7 +20,9 @@ export function followNewLeaders(run: RunState, project: FoundProject, before: S
   return async () => {
     const { leader } = view;
     if (leader === null || leader === known.leader || first?.archiver?.mode === 'off') return known.mayGoOn;
-    const found = await awaitArchiver(() => readMemberState(project, leader, ['server', 'archiver']), time);
+    const found = await nameWait({ what: `${leader} to archive its WAL` }, () =>
+      awaitArchiver(() => readMemberState(project, leader, ['server', 'archiver']), time),
+    );
     // Without the first reading, nothing says that this cluster has an archive.
     if (!found || (found.outcome === 'off' && !first?.archiver)) return known.mayGoOn;
     run.record({ kind: 'archiver-read', ...stamp(run, 'runner'), node: leader, ...found });

@@ -32,12 +32,22 @@ export interface ConditionContext {
   timeouts?: Partial<Record<TimeoutName, number | undefined>>;
 }
 
+/** The states that a run waits for, by their names in the history. */
+const CONDITIONS = {
+  failover: 'a failover',
+  recovered: 'a healthy cluster',
+  routes: 'a write on every route',
+  reads: 'reads to be answered again',
+  'caught-up': 'the replicas to catch up',
+  'consumer-caught-up': 'the subscribers to catch up',
+} as const;
+
 /**
  * Waits for a state of the cluster and records whether it was reached. A missing state is a result for the judge, not
  * an error of the harness: it may be just what the scenario tests.
  */
 export async function awaitCondition(
-  what: string,
+  what: keyof typeof CONDITIONS,
   limit: TimeoutName,
   check: () => Promise<Seen<string>> | Seen<string>,
   { clock, record, signal, stuckNode, isDecided, allowanceMs, timeouts }: ConditionContext,
@@ -61,7 +71,7 @@ export async function awaitCondition(
     return seen;
   };
   try {
-    const { reached, saw } = await waitFor(look, { what, timeoutMs, signal, intervalMs: 50 });
+    const { reached, saw } = await waitFor(look, { what: CONDITIONS[what], timeoutMs, signal, intervalMs: 50 });
     return done(reached, saw, !reached);
   } catch (error) {
     if (error instanceof WaitTimeout) return done(false, error.saw);

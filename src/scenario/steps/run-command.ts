@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { StackNode } from '../../cluster/components/cluster.js';
+import { nameWait } from '../../core/open-waits.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
@@ -72,7 +73,7 @@ export async function runOnNode(
     await work;
     await running.undo();
   });
-  if (!step.background) return work;
+  if (!step.background) return nameWait({ what: `the step's command on ${node.name}`, timeoutMs }, () => work);
   if ('sql' in command) await atMost(Promise.race([work, connected.opened]), timeout('step'));
   await atMost(Promise.race([work, holding.opened]), LEAD_MS);
 }

@@ -147,6 +147,11 @@ export function describeEvent(event: HistoryEvent): string {
         `${event.reached ? 'reached' : 'gave up waiting for'} ${event.what} after ` +
         `${duration(event.t - event.fromMs)}${event.reached ? '' : `, last saw: ${event.saw}`}`
       );
+    case 'waiting': {
+      const deadline = event.timeoutMs === undefined ? '' : ` of at most ${duration(event.timeoutMs)}`;
+      const saw = event.saw === undefined ? '' : `; last saw: ${event.saw}`;
+      return `waiting for ${event.what} (${duration(event.t - event.fromMs)}${deadline})${saw}`;
+    }
     case 'test-failed':
       return `the test failed: ${firstLine(event.errors[0]?.message ?? '')}`;
     case 'aborted':

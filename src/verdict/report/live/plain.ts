@@ -61,6 +61,8 @@ const MILESTONE_TAGS: ReadonlySet<LogTag> = new Set([
   'watchdog-reset',
 ]);
 
+const MILESTONE_KINDS = ['fault', 'site', 'step', 'waiting', 'data-progress', 'background', 'leftovers', 'aborted'];
+
 /** Whether an event is shown without `--verbose`. `startedMs` is the end of the bring-up, or null during it. */
 function isMilestone(event: HistoryEvent, startedMs: number | null): boolean {
   const hasStarted = startedMs !== null && event.t >= startedMs;
@@ -68,7 +70,19 @@ function isMilestone(event: HistoryEvent, startedMs: number | null): boolean {
   if (event.kind === 'proxy-server') return hasStarted && event.backend === 'postgres_rw';
   if (event.kind === 'leader-key') return hasStarted;
   if (event.kind === 'waited') return !event.reached;
-  return ['fault', 'site', 'step', 'data-progress', 'background', 'leftovers', 'aborted'].includes(event.kind);
+  return MILESTONE_KINDS.includes(event.kind);
+}
+
+/** Among many runs, only a wait that is longer than a usual failover gets a line. */
+const LONG_WAIT_MS = 40_000;
+
+/** Returns the reporter of one run among many, which tells only of the loading of data and of long waits. */
+export function briefReporter(scenario: string): (event: HistoryEvent) => string | null {
+  return (event) => {
+    if (event.kind === 'data-progress') return `data: ${event.text}`;
+    const isLongWait = event.kind === 'waiting' && event.t - event.fromMs >= LONG_WAIT_MS;
+    return isLongWait ? `${scenario}: ${describeEvent(event)}` : null;
+  };
 }
 
 function lineOf(event: HistoryEvent): [string, string] | null {
@@ -97,6 +111,7 @@ function lineOf(event: HistoryEvent): [string, string] | null {
       return event.ended === undefined ? null : ['load', describeEvent(event)];
     case 'gap':
       return ['gap', describeEvent(event)];
+    case 'waiting':
     case 'waited':
       return ['wait', describeEvent(event)];
     case 'amcheck':

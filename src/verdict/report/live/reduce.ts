@@ -81,6 +81,7 @@ function fold(state: LiveState, event: HistoryEvent): LiveState {
       return { ...state, steps: [...others, event], firstFaultMs };
     }
     case 'gap':
+    case 'waiting':
     case 'waited':
     case 'aborted':
     case 'final-read':
