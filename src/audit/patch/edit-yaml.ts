@@ -4,6 +4,7 @@ import { valueAt, withValue } from '../../cluster/components/patroni/node-config
 import type { Mapping } from '../../cluster/components/patroni/values.js';
 import { UsageError } from '../../core/errors.js';
 import type { Edit } from '../../cluster/source/edit.js';
+import { isAnchor } from './plain-lines.js';
 
 /** Reads a text as Patroni does. @throws UsageError */
 export type Parse = (text: string) => { values: Mapping; at: (path: readonly string[]) => { line: number } };
@@ -24,9 +25,8 @@ export function withYamlValue(
   try {
     const { values, at } = parse(lines.join('\n'));
     const depth = path.findLastIndex((_key, index) => valueAt(values, path.slice(0, index + 1)) !== undefined) + 1;
-    // The end of a file may lack its newline. A patch would then repeat the last line, which may have a secret.
-    const key = depth === 0 ? Object.keys(values).slice(-1) : path.slice(0, depth);
-    const index = at(key).line - 1;
+    const parent = path.slice(0, depth);
+    const index = depth === 0 ? -1 : at(parent).line - 1;
     const old = valueAt(values, path);
     const isChecked = (edited: string[], expected: unknown): boolean =>
       isDeepStrictEqual(parse(edited.join('\n')).values, withValue(values, path, expected));
@@ -35,10 +35,16 @@ export function withYamlValue(
       return isChecked(longer, [...value, ...(old as unknown[])]) ? longer : undefined;
     }
     const text = typeof value === 'object' ? JSON.stringify(value) : scalar(value);
+    const siblings = Object.keys(valueAt(values, parent) ?? {});
     const edited =
       depth === path.length
         ? lines.with(index, (lines[index] ?? '').replace(/:\s*[^#]*?(?=\s+#|\s*$)/, `: ${text}`))
-        : inserted(lines, { index, isBelow: depth > 0 }, path.slice(depth), text);
+        : inserted(
+            lines,
+            { index, siblings: siblings.map((key) => at([...parent, key]).line - 1) },
+            path.slice(depth),
+            text,
+          );
     return isChecked(edited, value) ? edited : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;
@@ -77,20 +83,30 @@ function prepended(lines: readonly string[], index: number, items: readonly stri
   return lines.toSpliced(index + 1, 0, ...items.map((item) => `${indent}- ${scalar(item)}`));
 }
 
-/** Adds nested keys as the first below a line, or else before that line and its comments. */
+/**
+ * Adds nested keys below the line at `index`, or at the top level if that is -1. They go before the first of their
+ * `siblings` whose lines a patch may show, since the patch finds the place by these lines.
+ */
 function inserted(
   lines: readonly string[],
-  { index, isBelow }: { index: number; isBelow: boolean },
+  { index, siblings }: { index: number; siblings: readonly number[] },
   keys: readonly string[],
   text: string,
 ): string[] {
-  const own = indentOf(lines[index]);
-  const next = indentOf(lines.slice(index + 1).find(isContent));
-  const step = next > own ? next - own : 2;
+  const ordered = siblings.filter((sibling) => sibling > index).toSorted((one, other) => one - other);
+  const isBetweenAnchors = (sibling: number): boolean =>
+    sibling > 0 && lines.slice(sibling - 1, sibling + 1).every(isAnchor);
+  const [first = index + 1] = ordered;
+  const beforeComments = lines.slice(0, first).findLastIndex((line) => !/^\s*#/.test(line)) + 1;
+  const place = ordered.find(isBetweenAnchors) ?? beforeComments;
+
+  const isTop = index < 0;
+  const parentIndent = indentOf(lines[index]);
+  const childIndent = isTop ? indentOf(lines.find((line) => /^ +[^\s#]/.test(line))) : indentOf(lines[first]);
+  const step = childIndent > parentIndent ? childIndent - parentIndent : 2;
   const added = keys.map((key, depth) => {
-    const indent = ' '.repeat(own + step * (depth + Number(isBelow)));
+    const indent = ' '.repeat(isTop ? step * depth : parentIndent + step * (depth + 1));
     return `${indent}${key}:${depth === keys.length - 1 ? ` ${text}` : ''}`;
   });
-  if (isBelow) return lines.toSpliced(index + 1, 0, ...added);
-  return lines.toSpliced(lines.slice(0, index).findLastIndex((line) => !line.startsWith('#')) + 1, 0, ...added, '');
+  return lines.toSpliced(place, 0, ...added, ...(isTop ? [''] : []));
 }

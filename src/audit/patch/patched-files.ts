@@ -1,49 +1,16 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
-import { diffLines, formatPatch, FILE_HEADERS_ONLY, structuredPatch, type StructuredPatchHunk } from 'diff';
-import { isPlainServer } from '../../cluster/components/haproxy/plain-lines.js';
+import { diffLines, formatPatch, FILE_HEADERS_ONLY, type StructuredPatchHunk } from 'diff';
 import type { SourceFile } from '../../cluster/source/source.js';
-import { REPLACEMENT } from '../../core/user-text.js';
 import { generatorOf, type Generator } from './generators.js';
+import { isAnchored, listHunks } from './hunks.js';
+import { isPlain } from './plain-lines.js';
 
 interface File {
   bytes: Buffer;
   before: string;
   lines: string[];
   newline: string;
-}
-
-/** A key with a switch, a number or addresses, or a health check without headers. */
-const PLAIN_SETTING = new RegExp(
-  [
-    /[a-z_]+: *(["']?)(true|false|on|off|yes|no|auto|automatic|local|disabled?|-?\d{0,9})\1/,
-    /(listen|connect_address|allowlist|unix_socket_directories):[\w\s.,:/*'"[\]-]*/,
-    /maximum_lag_on_failover: *\d+/,
-    /verify_client: *["']?required["']?/,
-    /mode\s+http|timeout\s+[a-z]+\s+\d+[a-z]*|http-check\s+expect\s+(!\s*)?status\s+[\d,-]+/,
-    /option\s+(tcp-check|pgsql-check(\s+user\s+\w+)?)/,
-    /(option|type)\s+httpchk(\s+[A-Z]+)?(\s+[A-Z]*\/[a-z-]*(\?lag=\w+)?)?(\s+HTTP\/1\.[01])?/,
-    /tcp-check\s+send\s+"?[A-Z]+\\? \/[a-z-]*(\?lag=\w+)?\\? HTTP\/1\.[01](\\[rn])*"?/,
-    /tcp-check\s+expect\s+(!\s*)?r?string\s+"?\^?(HTTP\/1[\\.[\]01]*\\? )?\d{3}(\\? OK)?"?/,
-    /http-check\s+send(\s+meth\s+[A-Z]+|\s+uri\s+\/[a-z-]*(\?lag=\w+)?|\s+ver\s+HTTP\/1\.[01])+/,
-  ]
-    .map(({ source }) => `^\\s*(?:${source})\\s*$`)
-    .join('|'),
-  'i',
-);
-/** Ordinary words and short numbers, and none that announces a secret. */
-const PLAIN_COMMENT =
-  /^(?!.*(?:pass|pw|secret|token|key|cred|login|user))(?:[\s#,.;()'`|-]|:(?!\S)|\b[A-Z]?[a-z_]+\b|\b\d{1,4}[a-z]?\b)*$/;
-
-/** Whether a line certainly holds no secret, so that a patch may show it. */
-function isPlain(line: string): boolean {
-  const [, setting = '', comment = ''] = /^([^#]*)(.*)$/s.exec(line.trimEnd()) ?? [];
-  // Letters with accents count as ordinary ones, also in Latin-1.
-  const words = comment.replaceAll(REPLACEMENT, 'a').replace(/[^\P{L}A-Za-z]/gu, 'a');
-  return (
-    (PLAIN_SETTING.test(setting) || isPlainServer(setting)) &&
-    PLAIN_COMMENT.test(words.replace(/\b[A-Z](?=[a-z]*\b)/g, (one) => one.toLowerCase()))
-  );
 }
 
 /** The user's files with edits, in memory only. */
@@ -117,8 +84,13 @@ export class PatchedFiles {
     );
   }
 
+  /** Whether the patch finds its places again after the files were edited, and cannot be applied twice. */
+  isAnchored(): boolean {
+    return this.changed().every(({ before, after }) => isAnchored(before, after));
+  }
+
   /**
-   * A unified diff without context, whose paths are relative to `directory`; null if nothing has changed.
+   * A unified diff, whose paths are relative to `directory`; null if nothing has changed.
    * That is `folder` if it holds all changed files. Each character of `text` is one byte, as in Node's `latin1`.
    */
   toPatch(folder?: string): { text: string; directory: string } | null {
@@ -132,13 +104,11 @@ export class PatchedFiles {
     const parts = changed.map(({ path, before, after }) => {
       const name = relative(directory, path);
       // `patch` takes a name with a space only before a tab, which `diff` writes only before a remark.
-      const remarks = name.includes(' ') ? ['before', 'after'] : [];
-      const patch = structuredPatch(`a/${name}`, `b/${name}`, before, after, remarks[0], remarks[1], {
-        context: 0,
-      });
+      const [oldHeader, newHeader] = name.includes(' ') ? ['before', 'after'] : [];
+      const patch = { oldFileName: `a/${name}`, newFileName: `b/${name}`, oldHeader, newHeader };
       const own = this.files.get(path)?.bytes.toString('latin1').split('\n') ?? [];
       const heading = formatPatch({ ...patch, hunks: [] }, FILE_HEADERS_ONLY);
-      const hunks = patch.hunks.map((hunk) => restoreBytes(hunk, own));
+      const hunks = listHunks(before, after).map((hunk) => restoreBytes(hunk, own));
       return toByteString(heading) + formatPatch({ ...patch, hunks }, FILE_HEADERS_ONLY).slice(heading.length);
     });
     return { text: parts.join(''), directory };
@@ -160,7 +130,7 @@ function restoreBytes(hunk: StructuredPatchHunk, own: readonly string[]): Struct
     return index < 0 ? comment : comments.splice(index, 1).join('');
   };
   const lines = hunk.lines.map((line) =>
-    line.startsWith('-') ? `-${removed.shift()}` : toByteString(line).replace(/#[^\r]*/, restoreComment),
+    /^[- ]/.test(line) ? `${line[0]}${removed.shift()}` : toByteString(line).replace(/#[^\r]*/, restoreComment),
   );
   return { ...hunk, lines };
 }

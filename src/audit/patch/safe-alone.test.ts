@@ -1,16 +1,18 @@
 import { assert, describe, expect, it } from 'vitest';
 import { CASES } from '../../rules/testing/cases.js';
+import { listAddedLines } from '../testing/added-lines.js';
 import { auditSite, sample } from '../testing/mock-site.js';
 import { all, drop, replace, SECRET, type Change } from '../../rules/testing/sample.js';
 import { auditStatically, formsOf } from '../testing/static-audit.js';
+
+const STATS_PORT = replace(/$/g, '\nlisten stats\n    bind *:7000\n    mode http\n    stats enable\n', 'haproxy.cfg');
 
 /** Beside each mistake there is one whose fix is always safe. */
 async function audit(change: Change) {
   const audited = await auditSite(sample({ change: all(change, drop('failsafe_mode')) }));
   const { runbook, remedies } = audited.result;
   assert(runbook);
-  const added = new Set(audited.safePatch?.match(/(?<=^\+) .*/gm)?.map((line) => line.trim()));
-  return { ...audited, ...runbook, remedies, added: [...added] };
+  return { ...audited, ...runbook, remedies, added: listAddedLines(audited.safePatch) };
 }
 
 describe('audit.patch', () => {
@@ -39,9 +41,14 @@ describe('audit.patch', () => {
     ['haproxy-lacks-node', 'server db'],
     ['haproxy-short-timeouts', 'timeout'],
   ] as const)('has the fix of %s, whose preconditions the files show', async ([name, line]) => {
-    const { added, steps } = await audit(CASES[name].change);
+    const { added, steps } = await audit(all(CASES[name].change, STATS_PORT));
     expect(added.join('\n')).toContain(line);
     expect(steps.filter(({ operation }) => operation?.do === 'confirm')).toEqual([]);
+  });
+
+  it('lacks a line at the end of a file, which a second `patch` would add again', async () => {
+    const { added, patch } = await audit(CASES['haproxy-lacks-node'].change);
+    expect([added, patch]).toEqual([['failsafe_mode: true'], expect.stringMatching(/^\+ +server db/m)]);
   });
 
   it('has no half of a fix', async () => {

@@ -35,8 +35,11 @@ export async function selectSafePart(
   const refuseUnsafe = (fix: Fix): string | undefined =>
     isSafeAlone(fix) ? undefined : 'what it needs has to be checked first';
   // Half of a fix can be worse than none, such as a health check over HTTP without its port.
-  const refusePartial = ({ edits }: Fix): string | undefined =>
-    editFiles(input, edits).left.some(({ at }) => at) ? 'no patch can make all of it' : undefined;
+  const refusePartial = ({ edits }: Fix): string | undefined => {
+    const { files, left } = editFiles(input, edits);
+    if (left.some(({ at }) => at)) return 'no patch can make all of it';
+    return files.isAnchored() ? undefined : 'a patch could find its place only by lines that may hold a secret';
+  };
   const safe = await narrow(all, refuseUnsafe);
   const hasPatch = !input.imported?.source.hosts && editFiles(input, safe.edits).files.changed().length > 0;
   const patched = hasPatch ? await narrow(safe, (fix) => refuseUnsafe(fix) ?? refusePartial(fix)) : safe;

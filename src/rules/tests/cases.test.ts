@@ -12,6 +12,7 @@ import { objectivesOf } from '../../audit/findings/objectives.js';
 import { combineFixes, type CombinedFixes } from '../../audit/patch/combine-fixes.js';
 import { overwritesOf } from '../../audit/patch/live-values.js';
 import { remediesFor } from '../../audit/patch/remedies.js';
+import { listAddedLines } from '../../audit/testing/added-lines.js';
 import { describeEdit, versionOf } from '../../deployment/input/places.js';
 import { planAudit } from '../../audit/plan/plan.js';
 import { CASES, type Case } from '../testing/cases.js';
@@ -157,7 +158,7 @@ describe('the fixes', () => {
       change,
       env: 'ETCD_HEARTBEAT_INTERVAL=1000\nETCD_ELECTION_TIMEOUT=5000\n',
     });
-    expect([...new Set(patch.match(/(?<=^\+ +)\S.*/gm))]).toEqual(['synchronous_mode: true']);
+    expect(listAddedLines(patch)).toEqual(['synchronous_mode: true']);
     expect(leftOut.map(({ warning }) => warning.about)).toEqual(['not-strict']);
   });
 

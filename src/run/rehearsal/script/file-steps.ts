@@ -14,7 +14,7 @@ export function patchSteps({ changed, patchCommand, backup, compose }: Site, as:
     const commands = changed.map(({ path }) => `restore ${HERE} ${localWord(path)}`);
     return [{ text: 'Take the patch out of the audited files.', commands, changes }];
   }
-  // The patch counts lines. A checksum would tell more than a size, also to someone who guesses the files' passwords.
+  // Only audit.patch always finds its places. A checksum would tell more than a size, also to someone who guesses the files' passwords.
   const size = changed.reduce((sum, { before, sizeBytes = Buffer.byteLength(before) }) => sum + sizeBytes, 0);
   const writable = compose ? changed.map(({ path }) => `test -w ${localWord(path)}`) : [];
   const checks = [
