@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -28,4 +28,11 @@ it.each(Object.keys(OURS) as (keyof typeof OURS)[])('replaces a %s of ours, and 
   for (const file of [OURS[kind], write('empty', ''), join(folder, 'new')]) requireReplaceable(file, kind, '--option');
   for (const file of [...foreign, ...Object.values(OURS).filter((one) => one !== OURS[kind])])
     expect(() => requireReplaceable(file, kind, '--option'), file).toThrow('would replace');
+});
+
+it('keeps a file into which a stack file, or its header, was pasted', () => {
+  const stack = readFileSync(OURS['stack file'], 'utf8');
+  const [header = ''] = stack.split('\n');
+  for (const text of [`name: mine\n${stack}`, `${stack}steps: []\n`, `${header}\nscope: shop\n`])
+    expect(() => requireReplaceable(write('mine.yaml', text), 'stack file', '--output')).toThrow('would replace');
 });

@@ -1,13 +1,13 @@
 import { shellQuoted } from '../../core/shell.js';
 import { isSecret, parseConninfo } from '../../core/libpq/conninfo.js';
-import { maskPasswords } from '../../core/secrets/places.js';
+import { maskUrl } from '../../core/secrets/places.js';
 import { withNamedConsent } from '../options/ssh-options.js';
 
 const WITH_VALUE = /^(--(?:allow-faults-on|dsn|power-off|power-on|app|url))(?:=(.*))?$/s;
 /** Whether the value of an option has no secret. A command always counts as one. */
 const IS_PLAIN: Readonly<Record<string, (value: string) => boolean>> = {
   '--dsn': (value) => !Object.keys(parseConninfo(value, '--dsn', 'DSN')).some(isSecret),
-  '--url': (value) => maskPasswords(value) === value,
+  '--url': (value) => maskUrl(value) === value,
 };
 
 /**

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Command, Option, OptionValues } from 'commander';
 import { withoutPassword } from '../../core/libpq/conninfo.js';
-import { maskPasswords } from '../../core/secrets/places.js';
+import { maskPasswords, maskUrl } from '../../core/secrets/places.js';
 
 /** Options that have no effect in some company, with the reason. */
 const IDLE: readonly { options: string[]; commands: string[]; when: (all: OptionValues) => boolean; why: string }[] = [
@@ -56,7 +56,7 @@ function describeOverruled(command: Command, option: Option, values: readonly st
   const items = hasPairs ? values.flatMap((value) => value.split(',').map((pair) => pair.trim())) : values;
   if (!hasPairs && !isLastOnly) return [];
   const keyOf = (item: string): string | undefined => (hasPairs ? item.split('=')[0] : '');
-  const show = (value: string): string => withoutPassword(maskPasswords(value));
+  const show = (value: string): string => withoutPassword((option.long === '--url' ? maskUrl : maskPasswords)(value));
   return [...new Set(items)].flatMap((item) => {
     const winner = items.findLast((other) => keyOf(other) === keyOf(item)) ?? item;
     if (winner === item) return [];

@@ -1,7 +1,7 @@
 import { hideArguments, listArguments, ownTexts } from '../../core/secrets/commands.js';
 import { mapTexts, type TextPath } from '../../core/secrets/map-texts.js';
-import { rememberSecret } from '../../core/secrets/mask.js';
-import { isSecretName, isValue, maskPasswords } from '../../core/secrets/places.js';
+import { rememberPasswords, rememberSecret } from '../../core/secrets/mask.js';
+import { isSecretName, isValue } from '../../core/secrets/places.js';
 import { isCommandSetting } from '../components/patroni/secret-settings.js';
 import { PASSWORD_STAND_IN } from '../components/pgbouncer/twin-paths.js';
 
@@ -42,5 +42,5 @@ export function hideInSetting(path: readonly string[], text: string): string {
     return hideArguments(text);
   }
   const isUnreadable = section === 'parameters' && CUSTOM.test(name) && !/^\d{1,6}[a-zA-Z]{0,3}$/.test(text);
-  return isUnreadable || isSecretName(name) ? rememberSecret(text) : maskPasswords(text, rememberSecret);
+  return isUnreadable || isSecretName(name) ? rememberSecret(text) : rememberPasswords(text);
 }

@@ -1,5 +1,5 @@
 import { HIDDEN } from './hidden.js';
-import { rememberPrivate, rememberSecret } from './mask.js';
+import { rememberPasswords, rememberPrivate, rememberSecret } from './mask.js';
 import { isSecretName, isValue } from './places.js';
 
 /** A word of a shell command with its quotes, or the operators between two commands. */
@@ -8,6 +8,9 @@ const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)/s;
 const PROGRAM = /^[\w./~+-]+$/;
 /** A program may repeat a part of an argument: a URL's password, an option's value, or the text around `%p`. */
 const BETWEEN_PARTS = /\b[a-z][a-z\d+]*:\/\/|^(?:--)?[\w-]+=|^-[a-zA-Z]|%[a-z]\b|[\s'"`=:@;|&()<>,?{}]+/;
+
+/** The command of a COPY, in SQL. */
+const COPY_PROGRAM = /\bPROGRAM\s+(?:E?'((?:[^']|'')*)'|(\$\w*\$)(.*?)\2)/gis;
 
 /** The texts of the built-in scenarios. Any other command or statement is the user's. */
 export const ownTexts = new Set<string>();
@@ -40,7 +43,12 @@ export function listArguments(command: string): string[] {
 /** Remembers what a program could repeat of a user's command: its lines, its variables and its passwords. */
 export function rememberCommand(command: string): void {
   if (/\s/.test(command.trim())) rememberPrivate(command);
+  for (const [, quoted, , dollarQuoted = ''] of command.matchAll(COPY_PROGRAM))
+    listArguments(quoted?.replaceAll("''", "'") ?? dollarQuoted).forEach(rememberSecret);
   for (const word of command.match(TOKEN) ?? []) {
+    // The program gets the word without its quotes, and a space is then a character of the password.
+    const plain = word.replaceAll(/\\(.)|["']/gs, '$1');
+    rememberPasswords(/^[\w=-]+:\/\//.test(plain) ? plain.replaceAll(' ', '%20') : plain);
     const [, name = '', value] = ASSIGNMENT.exec(word.replace(/^(["'])(.*)\1$/s, '$2')) ?? [];
     if (value !== undefined) rememberVariable(name, value.replace(/^(["'])(.*)\1$/s, '$2'));
   }

@@ -27,7 +27,7 @@ const DETAIL_VALUE = /(?:["'(]|(?<=: )(?!\d)).*/s;
 const ROW = /((?:\) ?= ?|\b(?:row|tuple|contains|identity(?: full)?) ))\(.*/s;
 /** What PostgreSQL, pgaudit and auto_explain put before a statement or its values. */
 const STATEMENT =
-  /(\b(?:statement|STATEMENT|QUERY|CONTEXT|AUDIT|[Pp]arameters|Query Text|process was running|(?:execute|parse|(?<!could not )bind) [^:]{1,80}): |\bLINE \d+: |Failing row contains |\bKey \([^=]*\)=).*/s;
+  /(\b(?:statement|STATEMENT|QUERY|CONTEXT|AUDIT|[Pp]arameters|Query Text|process was running|(?:execute(?! command ")|parse|(?<!could not )bind) [^:]{1,80}): |\bLINE \d+: |Failing row contains |\bKey \([^=]*\)=).*/s;
 /** Where PostgreSQL quotes a value, and not a name. A number and a toggle are no secret. */
 const VALUE = /((?::|near|value) )(?!"(?:\d{1,6}[a-zA-Z]{0,3}|on|off)"$)".*|(?<!\w)'.*|\$[A-Za-z_]*\$.*/s;
 
@@ -48,16 +48,9 @@ export function cutServerMessage(level: string, message: string, isOfClient: boo
   return cutAtUnknownQuote(text.replace(VALUE, `$1${HIDDEN}`));
 }
 
-/** The same for the errors that psql or pgbench has printed, which quote the statement. */
-export function cutClientMessages(text: string): string {
-  return text
-    .replaceAll(/^(LINE \d+: ).*/gm, `$1${HIDDEN}`)
-    .replaceAll(
-      /(\p{Lu}{4,}): {2}(.*?)(?=\n\p{Lu}{4,}(?: \d+:|: {2})|\s*$)/gsu,
-      (_all, level: string, message: string) => {
-        return `${level}:  ${cutServerMessage(level, message, true)}`;
-      },
-    );
+/** Whether a message of PostgreSQL can begin with this level, in a language that we know. */
+export function isServerLevel(level: string): boolean {
+  return ENGLISH_LEVEL.test(level) || TRANSLATED_LEVEL.test(level);
 }
 
 function cutAtUnknownQuote(text: string): string {

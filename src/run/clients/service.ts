@@ -30,8 +30,8 @@ import type { ClientProgram, ProgramListener } from './program.js';
 import { startService } from './start-service.js';
 import { readStoredIds, StoredRows, type StoredIds } from './stored-rows.js';
 import { maskOutput, rememberSecret } from '../../core/secrets/mask.js';
-import { maskPasswords } from '../../core/secrets/places.js';
-import { cutServerMessage } from '../../core/secrets/server-messages.js';
+import { maskUrl } from '../../core/secrets/places.js';
+import { maskServerMessage } from '../../cluster/components/patroni/mask-message.js';
 
 const REQUEST_TIMEOUT_MS = 30_000;
 const POLL_MS = 200;
@@ -80,7 +80,7 @@ export class Service implements ClientProgram {
     const { client } = this;
     const runsOn = client.image === undefined ? 'machine' : 'container';
     const service = {
-      request: `${chooseMethod(client)} ${maskPasswords(client.url ?? '')}`,
+      request: `${chooseMethod(client)} ${maskUrl(client.url ?? '')}`,
       checksData: client.stored !== undefined,
       proofRequests: PROOF_REQUESTS,
       isCached: client.cached,
@@ -248,7 +248,7 @@ export class Service implements ClientProgram {
       leader ? [leader] : Object.values(this.members),
       ids,
     );
-    return message === undefined ? found : { message: maskOutput(cutServerMessage('ERROR', message, true)) };
+    return message === undefined ? found : { message: maskOutput(maskServerMessage('ERROR', message)) };
   }
 
   private get intervalMs(): number {

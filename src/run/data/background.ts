@@ -14,8 +14,7 @@ import { requireDocker } from '../../infra/remote/docker.js';
 import { startClientContainer, type ClientContainer } from './client-container.js';
 import { scaleOf } from './load-data.js';
 import { lineWriter } from '../../scenario/clients/output.js';
-import { maskOutput } from '../../core/secrets/mask.js';
-import { cutClientMessages } from '../../core/secrets/server-messages.js';
+import { maskPrinted } from '../../cluster/components/patroni/mask-message.js';
 
 /** pgbench ends with its input, so also when the harness is killed. Debian keeps it off the PATH. */
 const PGBENCH = `for bin in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin; do PATH=$PATH:$bin; done
@@ -115,7 +114,7 @@ export class BackgroundLoad {
     let output = '';
     let errorMs = Infinity;
     const hasMoved = (): boolean => (this.writerSince(0) ?? node) !== node;
-    const lines = lineWriter((line) => log.write(`${maskOutput(cutClientMessages(line))}\n`));
+    const lines = lineWriter((line) => log.write(`${maskPrinted(line)}\n`));
     const onOutput = (text: string, from: string): void => {
       lines.write(text);
       if (from !== 'stderr') return;

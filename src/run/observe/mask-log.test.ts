@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { listArguments } from '../../core/secrets/commands.js';
 import { forgetSecrets, keepNames, rememberSecret } from '../../core/secrets/mask.js';
+import { describeResult } from '../../scenario/faults/node-command.js';
 import { parseLogEntry } from './log-entry.js';
 import { LogMask } from './mask-log.js';
 import { formatMessage } from './format-message.js';
@@ -182,3 +183,18 @@ it.each([
   [`${STAMP} [7] PANIC:  could not access status`, `${STAMP} [7] DETAIL:  Could not open file "pg_xact/0000": Gone.`],
   [`${STAMP} [7] СООБЩЕНИЕ:  система БД готова принимать подключения`],
 ])('keeps the message %s', (...lines) => expect(maskLines(lines)).toEqual(lines));
+
+it.each([
+  ['program "false --gate X" failed', 'program "false [hidden]" failed'],
+  ['program "push --gate "X" \'X\'" failed', 'program "push [hidden]" failed'],
+  ['could not execute command "push X": Out of memory', 'could not execute command "push [hidden]": Out of memory'],
+  ['invalid input syntax for type integer: "X"', 'invalid input syntax for type integer: [hidden]'],
+  ['role "nosuch" does not exist', 'role "nosuch" does not exist'],
+])('masks %s alike in the log, in an sql step and in an exec step', (message, shown) => {
+  const stderr = `ERROR:  ${message.replaceAll('X', 'seahorse')}`;
+  const result = { exitCode: 1, stdout: '', stderr };
+  const login = { user: 'postgres', password: '', database: 'app' };
+  expect(maskSecrets(`${STAMP} [7] ${stderr}`)).toBe(`${STAMP} [7] ERROR:  ${shown}`);
+  expect(describeResult({ sql: '', login }, result)).toBe(`error: ERROR: ${shown}`);
+  expect(describeResult({ argv: [], user: 'root' }, result)).toBe(`exit code 1: ERROR: ${shown}`);
+});

@@ -1,9 +1,7 @@
-import { isCommandSetting, maskParameter } from '../../cluster/components/patroni/secret-settings.js';
-import { hideArguments, listArguments } from '../../core/secrets/commands.js';
+import { maskServerMessage, maskText } from '../../cluster/components/patroni/mask-message.js';
 import { HIDDEN } from '../../core/secrets/hidden.js';
-import { maskMessage, maskOutput, rememberSecret } from '../../core/secrets/mask.js';
+import { maskMessage } from '../../core/secrets/mask.js';
 import { isSecretName } from '../../core/secrets/places.js';
-import { cutServerMessage } from '../../core/secrets/server-messages.js';
 import { readRecoveryLine } from '../../history/data.js';
 import { EXCEPTION } from './error-reader.js';
 import { isCsvLine, OF_BACKUP_TOOL, parseLogEntry } from './log-entry.js';
@@ -37,23 +35,6 @@ const OF_PATRONI = /^[\d-]{10} [\d:]{8},\d{3} [A-Z]+: /;
 /** The lines without a level that are no command's: a traceback, systemd's, and those of PostgreSQL's tools. */
 const OF_SYSTEM =
   /^(?: {2}|Traceback \(|[\w@.-]+\.(?:service|scope|socket): |(?:Start|Stopp)(?:ing|ed) \S+\.service|pg_\w+: )/;
-/** Where PostgreSQL and Patroni log the value of a parameter. Of a connection string, only the password is hidden. */
-const PARAMETERS = [
-  /(parameter "(?!primary_conninfo)([^"]+)" changed to "|invalid value for parameter "([^"]+)": ")(.*)(?="$)/s,
-  /(Changed (\S+)() from '?)(.*?)(?='? to )/s,
-  /(Changed (\S+)() from .*? to '?)(.*?)(?='?(?: \(restart|$))/s,
-  /(unexpected parameter=(\S+)() value=)(.*?)(?= from the config|$)/s,
-];
-/** Where PostgreSQL, Patroni and sudo quote a command. Patroni logs some as lists of Python. */
-const COMMANDS = [
-  /(command was: |bootstrap script: |fetch the missing wal: |Trying to archive \S+: |\bCOMMAND=)(.*)/s,
-  /((?:command|program) "|_command": ")(.*(?=")|.*)/s,
-  /((?:script|calling|execute) `)(.*(?=`)|.*)/s,
-  /(post_init script |^callback |using method \S+: )(.*)(?= failed$| returned non-zero| exited with)/s,
-  /((?:execute|Terminating|Killed|calling:) \[|call\(\[)(['"].*)(?=\])/s,
-];
-/** A section of the configuration, or a part of a setting or a variable that does not parse. */
-const UNREADABLE = /(changed from (?=\{)|connection string syntax: |near token |invalid environment assignment ).*/s;
 
 /**
  * Masks the lines of one log before anything else reads them. A line keeps its form, be that plain, CSV or JSON, so that
@@ -134,7 +115,10 @@ export class LogMask {
   private maskMessage(level: string, message: string): string {
     if (!ATTACHED.test(level)) this.lastLevel = level;
     if (REPLICATION_COMMAND.test(message)) return message;
-    return maskText(cutServerMessage(level, message, !OF_SERVER.test(this.lastLevel), tagOf(message) !== null));
+    return maskServerMessage(level, message, {
+      isOfClient: !OF_SERVER.test(this.lastLevel),
+      isKnown: tagOf(message) !== null,
+    });
   }
 
   private maskOther(line: string): string {
@@ -154,22 +138,6 @@ export class LogMask {
     if (!entry) return !OF_SYSTEM.test(line) && !EXCEPTION.test(line);
     return OF_BACKUP_TOOL.test(line) || entry.level !== 'INFO' || line.startsWith('+');
   }
-}
-
-/** A command may be set during the run, or stand in a file that could not be read. So its arguments are learnt here too. */
-function maskText(text: string, isOutput = false): string {
-  const hideValue = (_all: string, before: string, name: string | undefined, other: string, value: string): string => {
-    if (isCommandSetting(name ?? other)) listArguments(value).forEach(rememberSecret);
-    return before + maskParameter(name ?? other, value);
-  };
-  const hideCommand = (_all: string, before: string, quoted: string): string => {
-    const command = before.endsWith('[') ? quoted.replaceAll(/^['"]|['"], ['"]|['"]$/g, ' ') : quoted;
-    if (before.endsWith('`')) listArguments(command).forEach(rememberSecret);
-    return before + hideArguments(command);
-  };
-  const withoutValues = PARAMETERS.reduce((rest, place) => rest.replace(place, hideValue), text);
-  const placed = COMMANDS.reduce((rest, place) => rest.replace(place, hideCommand), withoutValues);
-  return (isOutput ? maskOutput : maskMessage)(placed.replace(UNREADABLE, `$1${HIDDEN}`));
 }
 
 function isJudged(line: string): boolean {

@@ -4,7 +4,7 @@ import { READ_ONLY_ERROR } from '../../verdict/measure/outage/recovery.js';
 import type { LogPosition } from './error-reader.js';
 import { parseLogEntry } from './log-entry.js';
 import { formatMessage } from './format-message.js';
-import { cutServerMessage } from '../../core/secrets/server-messages.js';
+import { maskServerMessage } from '../../cluster/components/patroni/mask-message.js';
 
 /** The statements of the load, the probes, the drivers and the background load. */
 const OF_HARNESS = /patroni_chaos|pgbench_/;
@@ -48,7 +48,7 @@ export class StatementErrorRecorder {
     const { open } = this;
     this.open = undefined;
     if (!open || OF_HARNESS.test(text)) return;
-    const [message, statement] = [formatMessage(cutServerMessage('ERROR', open.message, true)), start.trim()];
+    const [message, statement] = [formatMessage(maskServerMessage('ERROR', open.message)), start.trim()];
     const key = fingerprintError(`${message} ${statement}`);
     const kind = this.kinds.get(key) ?? { recordedMs: -Infinity, unrecorded: 0 };
     if (!this.kinds.has(key) && this.kinds.size >= MOST_KINDS) return;

@@ -1,8 +1,8 @@
-import { mkdtempSync, readlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { createRunDirectory } from './directory.js';
+import { createCommandDirectory, createRunDirectory } from './directory.js';
 
 const began = new Date('2026-01-01T12:00:00Z');
 
@@ -17,4 +17,18 @@ it('refuses a folder that cannot be made', () => {
   const out = mkdtempSync(join(tmpdir(), 'runs-'));
   writeFileSync(join(out, 'leader-kill'), '');
   expect(() => createRunDirectory(out, 'leader-kill', 7, began)).toThrow('cannot create the run directory');
+});
+
+it.each<[string, (path: string) => void]>([
+  ['file', (path) => writeFileSync(path, 'notes')],
+  ['folder', (path) => mkdirSync(path)],
+  ['link', (path) => symlinkSync('2026-report', path)],
+])("keeps the user's %s with the name latest, and makes nothing", (_kind, make) => {
+  const out = mkdtempSync(join(tmpdir(), 'runs-'));
+  const parent = join(out, 'audit');
+  mkdirSync(parent);
+  make(join(parent, 'latest'));
+  expect(() => createRunDirectory(out, 'audit', 7, began)).toThrow('would replace');
+  expect(() => createCommandDirectory(parent, { startedAt: began.toISOString(), seed: 7 })).toThrow('would replace');
+  expect(readdirSync(parent)).toEqual(['latest']);
 });

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
+import { requireReplaceableLink } from '../../core/replaceable.js';
 
 export interface RunDirectory {
   path: string;
@@ -10,10 +11,11 @@ export interface RunDirectory {
 /**
  * Makes `DIR/<scenario>/<UTC time>-<seed>/` with its `logs/`. `latest` leads to it at once, so that it does not stay at
  * an earlier pass if this run is killed. If another run has that name, the time is the next free second.
- * @throws EnvironmentError RUN_DIRECTORY when it cannot be made.
+ * @throws EnvironmentError RUN_DIRECTORY when it cannot be made; and as requireReplaceableLink.
  */
 export function createRunDirectory(out: string, scenario: string, seed: number, startedAt: Date): RunDirectory {
   const parent = join(out, scenario);
+  requireReplaceableLink(join(parent, 'latest'));
   const directory = makeFirstFree((seconds) =>
     join(parent, directoryName(new Date(startedAt.getTime() + 1000 * seconds), seed)),
   );
@@ -40,13 +42,14 @@ function makeFirstFree(pathAt: (attempt: number) => string): RunDirectory {
 
 /**
  * Makes `PARENT/<UTC time>-<seed>/` for a command of many runs, and points `latest` to it.
- * @throws EnvironmentError RUN_DIRECTORY
+ * @throws EnvironmentError RUN_DIRECTORY; and as requireReplaceableLink.
  */
 export function createCommandDirectory(
   parent: string,
   { startedAt, seed }: { startedAt: string; seed: number },
   code = 'RUN_DIRECTORY',
 ): string {
+  requireReplaceableLink(join(parent, 'latest'));
   const first = join(parent, directoryName(new Date(startedAt), seed));
   let path = first;
   for (let number = 2; existsSync(path); number += 1) path = `${first}-${number}`;
@@ -109,10 +112,11 @@ export function replaceRunDirectory(path: string): RunDirectory {
   return makeRunDirectory(path);
 }
 
-/** Points `parent/latest` to a path relative to `parent`. The replacement is atomic. */
+/** Points `parent/latest` to a path relative to `parent`. The replacement is atomic. @throws as requireReplaceableLink */
 export function linkLatest(parent: string, name: string): void {
   mkdirSync(parent, { recursive: true });
   const link = join(parent, 'latest');
+  requireReplaceableLink(link);
   const fresh = join(parent, `.latest-${process.pid}`);
   rmSync(fresh, { force: true });
   symlinkSync(name, fresh);

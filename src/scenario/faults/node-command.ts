@@ -3,8 +3,7 @@ import { timeout } from '../../core/timeouts.js';
 import { CANCELLED_WAIT } from '../../history/log-tag.js';
 import { killMarked, type CommandOptions, type CommandResult, type Remote } from '../../infra/remote/remote.js';
 import { FIND_SOCKET } from './find-socket.js';
-import { maskOutput } from '../../core/secrets/mask.js';
-import { cutClientMessages } from '../../core/secrets/server-messages.js';
+import { maskPrinted } from '../../cluster/components/patroni/mask-message.js';
 
 /** A superuser of PostgreSQL. */
 export interface SqlLogin {
@@ -99,9 +98,8 @@ function sessionName(mark: string): string {
 export function describeResult(command: NodeCommand, { exitCode, stdout, stderr }: CommandResult): string {
   const failure = 'sql' in command ? 'error' : `exit code ${exitCode}`;
   const status = exitCode === 0 ? 'ok' : exitCode === null ? 'timeout' : failure;
-  const messages = 'sql' in command ? cutClientMessages(stderr) : stderr;
-  const printed = exitCode === 0 ? stdout.trim() || messages : messages.trim() || stdout;
-  const said = maskOutput(printed).trim().replaceAll(/\s+/g, ' ');
+  const printed = exitCode === 0 ? stdout.trim() || stderr : stderr.trim() || stdout;
+  const said = maskPrinted(printed).trim().replaceAll(/\s+/g, ' ');
   const excerpt = said.length > 300 ? `${said.slice(0, 100)} … ${said.slice(-200)}` : said;
   // The judge counts this warning, so no output may push it out.
   const warning = CANCELLED_WAIT.test(excerpt) ? undefined : CANCELLED_WAIT.exec(stderr)?.[0];

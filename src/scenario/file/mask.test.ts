@@ -27,13 +27,15 @@ function plant(secret: string) {
     },
     clients: [
       {
-        url: `http://127.0.0.1:8000/orders?api_key=${secret}`,
+        url: `http://127.0.0.1:8000/orders?api_key=${secret}&auth=${secret}`,
         command: ['serve', secret],
         headers: { Authorization: `Bearer ${secret}`, 'X-Order': `${secret}-{id}` },
-        body: { login: { password: secret } },
+        body: { login: { password: secret }, gate: secret },
         env: { ANYTHING: secret, HOOK: 'http://127.0.0.1:8000/' },
         stored: `SELECT id FROM orders WHERE tenant = '${secret}'`,
       },
+      { name: 'form', url: `http://127.0.0.1:8000/?${secret}`, body: `id={id}&gate=${secret}` },
+      { name: 'json', url: 'http://127.0.0.1:8000/', body: `{"gate": "${secret}"}` },
     ],
     steps: [
       { sql: `INSERT INTO users VALUES ('admin', '${secret}')`, undo: `CALL forget('${secret}')` },

@@ -2,7 +2,7 @@ import { hideInSetting, hideInStack } from '../../cluster/topology/mask-stack.js
 import { ownTexts, rememberCommand, rememberVariable } from '../../core/secrets/commands.js';
 import { HIDDEN } from '../../core/secrets/hidden.js';
 import { mapTexts, readAt, type TextPath } from '../../core/secrets/map-texts.js';
-import { rememberSecret } from '../../core/secrets/mask.js';
+import { rememberPasswords, rememberPrivate, rememberUrl } from '../../core/secrets/mask.js';
 import { isSecretName, maskPasswords } from '../../core/secrets/places.js';
 import { listPatronictlWords } from '../steps/command-step.js';
 
@@ -12,6 +12,8 @@ export const PROSE = ['title', 'description', 'act', 'hazard', 'reference'];
 const PARAMETER_PAIR = /(postgresql\.parameters\.([\w.]+)\s*=\s*)(.*?)(?=[\s,]+[a-z][\w.-]*\s*=|$)/gis;
 /** Every client sends these, and a report may need them. */
 const PLAIN_HEADER = /^(?:content-type|accept|host|user-agent)$/i;
+const JSON_FIELD = /"([^"]*)"\s*:\s*"((?:[^"\\]|\\.)*)"/g;
+const FORM = /^[\w.%[\]-]+=/;
 
 /** Returns a copy of a scenario, or of some of its keys, without the user's commands, SQL, variables and passwords. */
 export function maskScenario<Data extends object>(scenario: Data): Data {
@@ -20,7 +22,7 @@ export function maskScenario<Data extends object>(scenario: Data): Data {
     if (key === 'clients' || (key === 'stack' && inner === 'clients')) return hideInClient(scenario, path, text);
     if (key === 'stack') return hideInStack(path.slice(1), text);
     if (key === 'change') return inner === 'before' || inner === 'after' ? hideInStack(rest, text) : undefined;
-    if (key === 'serviceOption') return inner === 'app' ? HIDDEN : hidePasswords(text);
+    if (key === 'serviceOption') return inner === 'app' ? HIDDEN : rememberUrl(text);
     if (key === 'userOptions') return inner === 'set' ? hideInSet(text) : undefined;
     if (key === 'steps') return hideInStep(scenario, path, text);
     return PROSE.includes(String(key)) && !ownTexts.has(text) ? maskPasswords(text) : undefined;
@@ -39,14 +41,17 @@ function hideInClient(scenario: object, path: TextPath, text: string): string | 
   const name = names.at(-1) ?? '';
   if (key === 'command' || key === 'stored') return hideCommand(readCommand(scenario, path));
   if (key === 'env' || (key === 'headers' && !PLAIN_HEADER.test(name))) return rememberVariable(name, text);
-  if (key === 'body' || key === 'settings') if (isSecretName(name)) return rememberVariable(name, text);
-  return ['url', 'body', 'settings', 'answer'].includes(key) ? hidePasswords(text) : undefined;
+  if (key === 'url') return rememberUrl(text);
+  if (key === 'body') return hideInBody(name, text);
+  if (key === 'settings' && isSecretName(name)) return rememberVariable(name, text);
+  return ['settings', 'answer'].includes(key) ? rememberPasswords(text) : undefined;
 }
 
 function hideInStep(scenario: object, path: TextPath, text: string): string | undefined {
   const names = path.filter((step) => typeof step === 'string');
   if (names.includes('configure')) return hideInSetting(names.slice(names.indexOf('configure') + 1), text);
-  if (names.includes('expect') || names.includes('waitForLog')) return ownTexts.has(text) ? text : hidePasswords(text);
+  if (names.includes('expect') || names.includes('waitForLog'))
+    return ownTexts.has(text) ? text : rememberPasswords(text);
   if (!['sql', 'exec', 'undo'].includes(names.at(-1) ?? '')) return undefined;
   const command = readCommand(scenario, path);
   if (ownTexts.has(command)) return text;
@@ -64,6 +69,10 @@ function hideCommand(command: string): string {
   return HIDDEN;
 }
 
-function hidePasswords(text: string): string {
-  return maskPasswords(text, rememberSecret);
+/** A body is one value of a map, a form, or a text that we cannot read. A service may repeat each of its values. */
+function hideInBody(name: string, text: string): string {
+  if (name !== '') return rememberVariable(name, text);
+  for (const [, key = '', value = ''] of text.matchAll(JSON_FIELD)) rememberVariable(key, value);
+  const form = rememberUrl(`?${text}`).slice(1);
+  return FORM.test(text) ? form : rememberPrivate(text);
 }

@@ -3,7 +3,7 @@ import { clientsOf } from '../../scenario/clients/schema.js';
 import { chooseMethod } from '../../scenario/clients/service/request.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { FoundProject } from './target.js';
-import { maskPasswords } from '../../core/secrets/places.js';
+import { maskUrl } from '../../core/secrets/places.js';
 
 /** What the services of these scenarios will do on the user's cluster, as sentences for a plan. */
 export function announceServices(
@@ -15,7 +15,7 @@ export function announceServices(
   const sentences = services.flatMap((service) => {
     const { name, url, command, image, stored, rate = 1000 / CLIENT_LOAD.intervalMs } = service;
     const lines = [
-      `The service ${name} gets ${chooseMethod(service)} ${maskPasswords(url ?? '')} at ${rate}/s. What it writes stays.`,
+      `The service ${name} gets ${chooseMethod(service)} ${maskUrl(url ?? '')} at ${rate}/s. What it writes stays.`,
     ];
     if ((command ?? image) && lacksRole) lines.push(`${name} is not started until --via names a role for it.`);
     else if (command ?? image)

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { HIDDEN } from '../../../core/secrets/hidden.js';
 import { formatFlags } from '../../../core/shell.js';
 import { APP, clientsOf, type Client, type WrittenClients } from '../schema.js';
 
@@ -34,8 +35,13 @@ export function formatServiceOptions(scenario: {
     (client) =>
       startsLocally(client) && (client.name !== APP || app === undefined || scenario.stack.project !== undefined),
   );
+  const isMasked = url?.includes(HIDDEN) === true;
   // With :? the shell refuses the command while the variable is not set.
-  const options = [app !== undefined && '--app "${APP:?}"', formatFlags({ url, allowCommands })];
+  const options = [
+    app !== undefined && '--app "${APP:?}"',
+    isMasked ? '--url "${URL:?}"' : formatFlags({ url }),
+    formatFlags({ allowCommands }),
+  ];
   const serviceOptions = options.filter(Boolean).join(' ');
   return serviceOptions === '' ? {} : { serviceOptions };
 }
