@@ -67,7 +67,7 @@ function nameInVariables(service: ComposeService, key: string, names: NodeNames)
   return Object.fromEntries(changed);
 }
 
-interface NamedStack extends WrittenPassThrough {
+export interface NamedStack extends WrittenPassThrough {
   nodeNames?: NodeNames;
   layout?: Layout | undefined;
   firstLeader?: string | undefined;

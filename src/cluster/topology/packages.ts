@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { findPatroniRelease, DEFAULT_SUITE, SUITES, type Packages, type Suite } from '../../core/packages.js';
-import { passThroughOf, type WrittenPassThrough } from './pass-through-settings.js';
+import { nameMembers, type NamedStack } from './member-names.js';
+import { passThroughOf } from './pass-through-settings.js';
 import type { OtherSettings } from '../components/settings.js';
 import { defineOriginSchema, PROGRAMS } from './origins.js';
 
@@ -66,7 +67,7 @@ export function patroniVersionOf(packages: Packages = { suite: DEFAULT_SUITE }):
 }
 
 /** The settings of a stack that are not in the settings table. */
-export function otherSettings(stack: WrittenPassThrough & WrittenPackages): OtherSettings {
-  const [passThrough, packages] = [passThroughOf(stack), packagesOf(stack)];
+export function otherSettings(stack: NamedStack & WrittenPackages): OtherSettings {
+  const [passThrough, packages] = [passThroughOf(nameMembers(stack)), packagesOf(stack)];
   return { ...(passThrough ? { passThrough } : {}), ...(packages ? { packages } : {}) };
 }

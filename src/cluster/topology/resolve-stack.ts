@@ -10,7 +10,6 @@ import type { ProjectDescription } from './project.js';
 import { resolveSettings, type SettingOverrides, type StackSettings } from '../components/settings.js';
 import { topologyOf, type Topology } from './topology.js';
 import { versionProblems } from './versions.js';
-import { nameMembers } from './member-names.js';
 
 interface StackNames extends CustomParts {
   topology: string;
@@ -33,11 +32,7 @@ export interface ResolvedStack {
  * @throws UsageError for an unknown name, or for settings that Patroni or etcd would not run as they are.
  */
 export async function resolveStack(named: StackNames & WrittenPassThrough & WrittenPackages): Promise<ResolvedStack> {
-  const settings = resolveSettings(
-    await loadProfile(named.profile),
-    chosenSettings(named),
-    otherSettings(nameMembers(named)),
-  );
+  const settings = resolveSettings(await loadProfile(named.profile), chosenSettings(named), otherSettings(named));
   const topology = await topologyOf(named);
   const problem = named.replication === undefined ? null : replicationProblem(named.replication, topology);
   if (problem !== null) throw new UsageError(problem, { code: 'SETTINGS_REFUSED' });

@@ -4,6 +4,7 @@ import type { StackContext } from '../../scenario/file/check.js';
 import { scenarioFrom } from '../../scenario/file/load.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
+import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { loadTopology } from '../../cluster/topology/topology.js';
 import { SETTING_ROWS } from '../../cluster/components/settings-table.js';
 import { formatBytes } from '../../core/units.js';
@@ -36,6 +37,18 @@ describe('--matrix', () => {
     expect(cells[1]?.chosen).toEqual({ ttl: 20, loopWait: 10 });
     expect(cells[1]?.settings).toMatchObject({ ttl: 20, loopWait: 10, haproxyFall: 3, retryTimeout: 3 });
     expect(cells[1]?.scenario.stack.settings).toEqual({ ttl: 20, loopWait: 10, haproxyFall: 3 });
+  });
+
+  it("gives a round, or a worker's run, the tags and the settings that each member has in a run alone", async () => {
+    const stack = {
+      ...scenario.stack,
+      nodeNames: { patroni1: 'db1', patroni2: 'db2', patroni3: 'db3' },
+      tags: { patroni3: { nofailover: true } },
+      local: { patroni2: { parameters: { work_mem: '8MB' } } },
+    };
+    const [cell] = planCells({ ...scenario, stack }, [], context);
+    expect(cell?.settings.passThrough).toMatchObject({ tags: { db3: { nofailover: true } }, local: { db2: {} } });
+    expect(cell?.settings).toEqual((await resolveStack(stack)).settings);
   });
 
   it('reads texts, switches and the names of scenario files', () => {
