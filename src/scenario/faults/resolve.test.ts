@@ -191,6 +191,19 @@ describe('a target', () => {
     expect(await resolved('active-haproxy', context)).toEqual(['haproxy']);
   });
 
+  it.each(['haproxy', 'etcd1'])(
+    'is only the holder that clients use, %s, where two have the virtual IP',
+    async (used) => {
+      const engine = new FakeEngine(nodes.map(({ name }) => name));
+      const [ofClient, ofCheck] = ['0100000A', 'F500000A'].map((peer) => `0: F500000A:1388 ${peer}:A15E 01 0:0\n`);
+      engine.print = (script, id) => {
+        if (!script.includes('/proc/net/tcp')) return '7: eth0 inet 10.0.0.245/24 scope global secondary eth0';
+        return id === used ? `${ofClient}` : `${ofCheck}${ofCheck}`;
+      };
+      expect(await resolved('vip-holder', engine.remotes)).toEqual([used]);
+    },
+  );
+
   it('whose lag is not known is further behind than any', async () => {
     members[1] = { name: 'patroni2', role: 'replica', state: 'streaming', lag: 'unknown' };
     expect(await resolved('most-lagging')).toEqual(['patroni2']);

@@ -17,6 +17,7 @@ import { isSelector, type Selector } from './selectors.js';
 import { findZone, sharesHost } from './whole-host.js';
 import { atSite, eachSite, isSite, siteOf } from '../../cluster/components/sites.js';
 import { routerPrograms } from '../../cluster/components/routers.js';
+import { listConnections } from '../../infra/remote/connections.js';
 
 /** The context for resolving a target. */
 export interface ResolveContext extends Remotes {
@@ -132,12 +133,23 @@ async function findActiveProxy(context: ResolveContext, program: StackNode['role
   return proxies.filter((_proxy, index) => states[index]?.is !== 'down').slice(0, 1);
 }
 
-/** The nodes that may have the first moving address of the stack: those that have it now, and the others. */
+/**
+ * The nodes that may have the first moving address of the stack: the one at which clients reach it, and those that do
+ * not have it. A mistake can give the address to two hosts, and the loss of one host still kills only one.
+ */
 async function ofMovingAddress({ cluster, remoteOf }: ResolveContext) {
   const [moving = usersAddress(cluster, cluster.topology.routes)] = movingAddresses(cluster);
   if (!moving) return { holders: [], others: [] };
   const { holders, others } = await holdersOf(remoteOf, moving);
-  return { holders, others: holders.length === 0 ? [] : others };
+  if (holders.length < 2) return { holders, others: holders.length === 0 ? [] : others };
+  const tables = await Promise.all(holders.map(({ ref }) => listConnections(remoteOf(ref))));
+  // The host's own programs, such as a health check, reach the address without ARP.
+  const counts = tables.map(
+    (table) =>
+      table.filter(({ local, peer }) => local.address === moving.address && peer.address !== moving.address).length,
+  );
+  const busiest = counts.indexOf(Math.max(...counts));
+  return { holders: holders.slice(busiest, busiest + 1), others };
 }
 
 /**

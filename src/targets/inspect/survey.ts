@@ -1,13 +1,11 @@
 import type { Controls, ProgramName } from '../../cluster/components/host.js';
 import { PROCESS_MODELS, PROCESS_NAMES } from '../../cluster/components/process-models.js';
 import { timeout } from '../../core/timeouts.js';
+import { parseSocketEnd, type SocketEnd } from '../../infra/remote/connections.js';
 import { execute, type Remote } from '../../infra/remote/remote.js';
 
-/** A TCP port that a program listens on. The address of all interfaces is `*`. */
-export interface Listener {
-  address: string;
-  port: number;
-}
+/** A TCP port that a program listens on. */
+export type Listener = SocketEnd;
 
 /** What a program runs in on its host, if it has a file system of its own. */
 interface Enclosure {
@@ -92,7 +90,7 @@ export function parseSurvey(output: string): HostSurvey {
   const rows = (name: string): string[][] =>
     lines.filter((line) => line.startsWith(`${name} `)).map((line) => line.split(' ').slice(1));
   const [bootS = 0, ticksPerS = 100] = (rows('boot')[0] ?? []).map(Number);
-  const socketsIn = (name: string) => rows(name).map(([inode, at = '']) => [inode, listenerOf(at)] as const);
+  const socketsIn = (name: string) => rows(name).map(([inode, at = '']) => [inode, parseSocketEnd(at)] as const);
   const sockets = new Map([...socketsIn('socket'), ...socketsIn('inner')]);
   const processes = lines
     .filter((line) => line.startsWith('process,'))
@@ -151,15 +149,4 @@ export function programNamed(argv: readonly string[]): ProgramName | undefined {
   if (VIP_MANAGER.test(argv[0] ?? '')) return 'vip-manager';
   if (/^(\S*\/)?(edb-)?post(gres|master)$/.test(argv[0] ?? '')) return 'postmaster';
   return PROCESS_NAMES.find((name) => PROCESS_MODELS[name].command?.test(argv.join(' ')));
-}
-
-/** `0100007F:1F48` of /proc/net/tcp. Each 32 bits of the address are in the host's order, taken as little-endian. */
-function listenerOf(text: string): Listener {
-  const [hex = '', port = ''] = text.split(':');
-  const bytes = Buffer.from(hex, 'hex').swap32();
-  const isMapped = bytes.toString('hex').startsWith('00000000000000000000ffff');
-  const v6 = (): string =>
-    new URL(`http://[${bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:')}]`).hostname.slice(1, -1);
-  const address = /^0+$/.test(hex) ? '*' : bytes.length === 4 || isMapped ? bytes.subarray(-4).join('.') : v6();
-  return { address, port: Number.parseInt(port, 16) };
 }
