@@ -5,8 +5,8 @@ act: >
   Nothing while it fails over, some seconds after ttl. After the failover, first bring the etcd member back, then check
   that the old PostgreSQL leader streams again (`patronictl list`).
 description: >
-  The host that ran both is lost. The new etcd leader renews all leases when it takes over. So ttl counts from the
-  election there, not from the last renewal.
+  The host that runs both is lost. Where etcd has hosts of its own, two hosts are. The new etcd leader renews all leases
+  when it takes over. So ttl counts from the election there, not from the last renewal.
 reference: etcd server/lease/lessor.go
 tags: [leader, dcs, failover, acceptance]
 acceptance:

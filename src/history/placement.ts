@@ -23,6 +23,8 @@ export interface Placement {
   target: string;
   node: string;
   roles: RolePlacement[];
+  /** The member of the DCS to which the leader's Patroni talked, if it was seen to talk to one. */
+  dcsEndpoint?: string | undefined;
 }
 
 export interface PlacementRead extends Base {

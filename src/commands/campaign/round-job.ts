@@ -10,6 +10,7 @@ import { findSettledLoad } from './settled-load.js';
 import type { Repeat } from './repeats.js';
 import type { CampaignStore } from './store.js';
 import type { Campaign, Round } from './campaign.js';
+import { allotVariants, listVariants } from './placements.js';
 
 /** What all rounds of a campaign share. */
 export interface RoundContext {
@@ -37,11 +38,18 @@ export function roundJob(
   const { campaign, cells, store, argument } = context;
   const cell = cells[index];
   if (!cell) throw new Error(`the campaign has no cell ${index}`);
-  const { name, chosen, scenario, settings, topology } = cell;
+  const { name, chosen, settings, topology } = cell;
   const values = Object.entries(chosen).map(([setting, value]) => shellQuoted(`${settingLabel(setting)}=${value}`));
   const matrix = name === '' ? '' : ` --matrix ${values.join(' ')}`;
-  // A limit has to hold at the worst moment too, which the spread of the other rounds may miss.
+  const variants = listVariants(cell);
+  const allotted = allotVariants(variants, round);
+  const variant = allotted.at(-1) ?? 0;
+  const { scenario } = variants[variant] ?? cell;
+  // A single round takes its moment from its seed, so that it can repeat a round of another campaign.
   const isAimed = scenario.isWorstCase === true && round === 1 && campaign.runs > 1;
+  // The shortest campaign that ends with this seed and this placement.
+  const earlier = allotted.indexOf(variant);
+  const again = `--runs ${isAimed ? 2 : earlier + 1} --seed ${plan.seed - earlier}`;
   return {
     plan: isAimed ? { ...plan, loopShare: 0 } : plan,
     cell: { index, name },
@@ -54,7 +62,7 @@ export function roundJob(
     loopShare: isAimed ? undefined : plan.loopShare,
     isRepeatedByCaller: true,
     findSettledLoad: () => findSettledLoad(campaign),
-    reproduce: `patroni-chaos campaign ${argument}${formatSharedChoices(campaign)} --runs ${isAimed ? 2 : 1} --seed ${plan.seed}${matrix}`,
+    reproduce: `patroni-chaos campaign ${argument}${formatSharedChoices(campaign)} ${again}${matrix}`,
     out: store.path,
     createDirectory: (isRepeat) => store.roundDirectory(index + 1, name, round, isRepeat ? 'inconclusive' : undefined),
   };

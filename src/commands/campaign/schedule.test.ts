@@ -65,7 +65,7 @@ it('keeps the phases of a campaign that an earlier release began', () => {
 it.each([
   ['with a limit', { rtoMs: 30_000, runs: 3 }, [true, false, false]],
   ['with a limit and one round, which repeats a seed', { rtoMs: 30_000, runs: 1 }, [false]],
-  ['without a limit', { runs: 3 }, [false, false, false]],
+  ['without a limit', { runs: 3 }, [true, false, false]],
 ])('aims only the first of several rounds at the worst moment: %s', async (_what, options, aimed) => {
   const checked = await checkCampaign('leader-kill', { out: 'unused', json: false, ...options });
   const jobs = listLocalJobs({ ...checked, store: new CampaignStore('unused'), argument: 'x' });

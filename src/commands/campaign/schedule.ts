@@ -14,7 +14,7 @@ interface CellRound {
 const GOLDEN_STEP = 0x9e3779b9;
 
 /**
- * Seeds are consecutive, and a round's seed alone decides it: `--runs 1 --seed <seed of round 7>` repeats round 7. The
+ * Seeds are consecutive, and a round's seed alone decides its moment; its number decides its placement. The
  * same round of another cell has the same seed, so cells differ only in their settings. Steps of the golden ratio,
  * unlike steps of 1/runs, also cover the HA loop if a campaign is cut short, extended, or loses a stretch of rounds.
  */

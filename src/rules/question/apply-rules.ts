@@ -4,13 +4,7 @@ import { timeout } from '../../core/timeouts.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 import type { Input } from '../../deployment/input/input.js';
 import { tabulateCluster } from '../../deployment/input/tabulate-input.js';
-import { traitsOf } from '../../scenario/faults/registry.js';
-import { findPart } from '../../scenario/faults/selectors.js';
-import { hitsSite } from '../../scenario/faults/target-schema.js';
-import type { WantedPlacement } from '../../scenario/file/placement.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { listFaults } from '../../scenario/file/steps.js';
-import { hasSharedHosts } from '../../scenario/file/worst-case.js';
 import { readAcceptances } from '../weigh/acceptances.js';
 import { listUntestedParts } from '../weigh/untested.js';
 import { applySet } from '../weigh/apply-set.js';
@@ -24,7 +18,7 @@ import { listFileWarnings } from './list-warnings.js';
 import { formQuestion, type Question } from './question.js';
 import { findFailoverWaitMs } from './durations.js';
 import { listSettingLines } from './setting-lines.js';
-import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
+import { placeVirtualIp, rankLeaders } from './worst-placement.js';
 import { outlastRtoOnCluster } from './fit-failure.js';
 
 /**
@@ -67,33 +61,13 @@ export async function addAcceptances(input: Input): Promise<Input> {
 
 function arrangeWorstCase(question: Question): void {
   const { scenario, failure, standard } = question;
-  const firstLeader = scenario.stack.firstLeader ?? findWorstLeader(failure, scenario.stack, standard);
+  const [firstLeader, ...otherLeaders] = rankLeaders(failure, scenario.stack, standard);
   if (firstLeader !== undefined) scenario.stack = { ...scenario.stack, firstLeader };
-  const placement =
-    hasSharedHosts(scenario.stack) || listFaults(scenario.steps).some(hitsSite)
-      ? findWorstPlacement(question)
-      : undefined;
-  if (placement) scenario.placement ??= placement;
+  if (otherLeaders.length > 0) scenario.otherLeaders = otherLeaders;
+  const virtualIp = placeVirtualIp(question);
+  if (scenario.placement && virtualIp) scenario.placement = { virtualIp, ...scenario.placement };
   // An outage that misses the RTO is still measured, up to twice the RTO.
   const twiceMs = Math.min(2 * (scenario.userOptions?.rtoMs ?? 0), timeout('failover'));
   const waitS = Math.ceil(Math.max(findFailoverWaitMs(standard), twiceMs) / 1000);
   scenario.failoverTimeout ??= new Duration(1000 * waitS, `${waitS}s`);
-}
-
-function findWorstPlacement({ scenario, failure, standard }: Question): WantedPlacement | undefined {
-  const { situations } = failure;
-  const faults = listFaults(scenario.steps);
-  // A scenario that hits the DCS's leader and another node means two hosts.
-  if (faults.some(({ target }) => findPart(target) === 'dcs'))
-    // The leader's Patroni may know only the member on its own host.
-    return faults.length === 1 ? { target: 'leader', dcsLeader: 'same-host' } : undefined;
-  if (!situations.includes('host-lost')) return undefined;
-  // Sessions that a virtual IP leaves behind are excused, which would hide a proxy that lets them hang.
-  const isCut = faults.some((step) => traitsOf(step).container === 'runs');
-  const showsHang = situations.includes('leader-silent') && (isCut || Boolean(standard.promises.sessionHangMs));
-  if (situations.includes('leader-gone'))
-    return placeWithDcsLeader('leader', showsHang ? 'other-host' : 'same-host', standard);
-  if (situations.includes('other-site-lost')) return placeWithDcsLeader('remote-replica', 'other-host', standard);
-  const hitsStandby = faults.some(({ target }) => target === 'commit-standby' || target === 'sync-standby');
-  return hitsStandby ? placeWithDcsLeader('commit-standby', 'other-host', standard) : undefined;
 }

@@ -2,25 +2,26 @@ import { listProgramsOnMachine } from '../../cluster/topology/layout.js';
 import { downtimeMs, sparesPostgres, usesWatchdog } from '../../cluster/topology/twin/unit.js';
 import type { Stack } from '../../deployment/input/input.js';
 import type { Position } from '../../history/placement.js';
-import type { WantedPlacement } from '../../scenario/file/placement.js';
+import { traitsOf } from '../../scenario/faults/registry.js';
+import { listFaults } from '../../scenario/file/steps.js';
 import { findEndangeredLeader } from '../site-losses.js';
 import type { Failure } from '../weigh/failure.js';
 import type { Standard } from '../weigh/standard.js';
 import { listAdvertisedMembers, membersOf } from '../../cluster/topology/programs/etcd/member.js';
+import type { Question } from './question.js';
 
 /** Where the roles of a twin have to be, so that a failure does most harm. */
 
-/**
- * The worst case of a host's loss: it also has the DCS's leader, whose successor lets every lease begin anew. The virtual
- * IP is placed only where any of the nodes' hosts can have it.
- */
-export function placeWithDcsLeader(
-  target: WantedPlacement['target'],
-  virtualIp: Position,
-  { configuration: { entrance } }: Standard,
-): WantedPlacement {
+/** Returns the worst place for a virtual IP that any of the nodes' hosts can have, seen from the scenario's `placement`. */
+export function placeVirtualIp({ scenario, failure, standard }: Question): Position | undefined {
+  const { entrance } = standard.configuration;
   const isFree = entrance?.address === 'shared' && entrance.count > 1 && entrance.isBesideNodes;
-  return { target, dcsLeader: 'same-host', ...(isFree && { virtualIp }) };
+  const { target } = scenario.placement ?? {};
+  if (!isFree || target === 'dcs-endpoint') return undefined;
+  // Sessions that a virtual IP leaves behind are excused, which would hide a proxy that lets them hang.
+  const isCut = listFaults(scenario.steps).some((step) => traitsOf(step).container === 'runs');
+  const showsHang = failure.situations.includes('leader-silent') && (isCut || Boolean(standard.promises.sessionHangMs));
+  return target === 'leader' && !showsHang ? 'same-host' : 'other-host';
 }
 
 /** 0 for a node with a watchdog, 2 for one without, and 1 where the files do not tell. */
@@ -48,21 +49,21 @@ function measureWeakness(node: string, { situations }: Failure, stack: Stack, { 
   return programs.length + (hasWholeDcs || hasOnlyProxy ? 1000 : 0);
 }
 
-/** Returns the node whose failure does most harm; undefined where they are all alike. */
-export function findWorstLeader(failure: Failure, stack: Stack, standard: Standard): string | undefined {
+/** Returns the nodes that may be the leader, first the one whose failure does most harm. Empty where they are all alike. */
+export function rankLeaders(failure: Failure, stack: Stack, standard: Standard): string[] {
+  if (stack.firstLeader !== undefined) return [stack.firstLeader];
   const candidates = standard.configuration.nodes.filter(({ tags }) => !tags.nofailover).map((node) => node.name);
   const canLead = (node: string): boolean => {
     const watchdog = stack.layout?.nodes[node]?.watchdog;
     return watchdog?.mode !== 'required' || usesWatchdog(watchdog) === true;
   };
-  if (failure.situations.includes('each-node-leads')) return candidates.find(canLead) ?? candidates[0];
+  if (failure.situations.includes('each-node-leads')) return [...candidates.filter(canLead), ...candidates].slice(0, 1);
   const measure = (node: string): number => measureWeakness(node, failure, stack, standard);
   const differ = new Set(candidates.map(measure)).size > 1;
   const [weakest] = differ ? candidates.filter(canLead).toSorted((a, b) => measure(b) - measure(a)) : [];
-  return (
+  const worst =
     standard.promises.leaderWithoutSuccessor?.name ??
     findEndangeredLeader(failure.situations, standard.configuration) ??
-    weakest ??
-    stack.firstLeader
-  );
+    weakest;
+  return worst === undefined ? [] : [worst, ...candidates.filter((node) => node !== worst && canLead(node))];
 }

@@ -1,4 +1,5 @@
 import { patroniNodes, type StackNode } from '../../cluster/components/cluster.js';
+import { dcsNodes } from '../../cluster/components/dcs-registry.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
 import { seededRandom } from '../../core/random.js';
 import { isMisplaced } from '../../history/placement.js';
@@ -9,7 +10,7 @@ import type { WantedPlacement } from '../../scenario/file/placement.js';
 import { listFaults } from '../../scenario/file/steps.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
 import { arrangePlacement, readPlacement, type Obstacles, type PlacementContext } from '../placement/arrange.js';
-import { listMovableRoles } from '../placement/roles.js';
+import { findDcsEndpoint, listMovableRoles } from '../placement/roles.js';
 import { stamp, type RunState } from '../run-state.js';
 import { makeLeader } from './first-leader.js';
 import type { ReadyStack, PartHooks } from './part.js';
@@ -30,7 +31,8 @@ export function placement(run: RunState, wanted: WantedPlacement): PartHooks {
       const roles = found.roles.map((one) =>
         isMisplaced(one) ? { ...one, reason: obstacles[one.role] ?? usual } : one,
       );
-      run.record({ kind: 'placement', ...stamp(run, 'runner'), placement: { ...found, roles } });
+      const dcsEndpoint = (await context.findEndpoint())?.name;
+      run.record({ kind: 'placement', ...stamp(run, 'runner'), placement: { ...found, roles, dcsEndpoint } });
     },
   };
 }
@@ -39,12 +41,19 @@ function createContext(
   { target }: WantedPlacement,
   { cluster, remotes, targets }: ReadyStack,
   { options: { scenario, settings, seed }, signal }: RunState,
-): PlacementContext {
+): PlacementContext & { findEndpoint: () => Promise<StackNode | undefined> } {
   const resolving: ResolveContext = { ...remotes, cluster, signal, random: seededRandom(seed), oldLeader: () => null };
   const find = async (role: string): Promise<StackNode> => {
     const [node] = await resolveTarget(role, resolving);
     if (!node) throw new Error(`no node is ${role}`);
     return node;
+  };
+  const findEndpoint = async (): Promise<StackNode | undefined> =>
+    cluster.isUserProject ? undefined : findDcsEndpoint(await find('leader'), resolving);
+  // Through an agent or a proxy, Patroni has no connection to a member. The agent may be the member on its host.
+  const findNearestMember = async (): Promise<StackNode> => {
+    const leader = await find('leader');
+    return dcsNodes(cluster).find((member) => sharesHost(member, leader, cluster)) ?? find('dcs-leader');
   };
   const [members, all] = [patroniNodes(cluster), listMovableRoles(resolving)];
   const own = all.find(({ role }) => target === 'vip-holder' && role === 'virtualIp');
@@ -53,11 +62,14 @@ function createContext(
   const failsWith = (a: StackNode, b: StackNode): boolean =>
     sharesHost(a, b, cluster) ||
     (isOfSite && findZone(a, cluster) !== undefined && findZone(a, cluster) === findZone(b, cluster));
-  const canBeHit = (node: StackNode): boolean => (own?.carriers ?? members).some((one) => failsWith(one, node));
+  const isOfEndpoint = target === 'dcs-endpoint';
+  const possible = own?.carriers ?? (isOfEndpoint ? dcsNodes(cluster) : members);
+  const canBeHit = (node: StackNode): boolean => possible.some((one) => failsWith(one, node));
   const { firstLeader, tags } = nameMembers(scenario.stack);
   return {
     roles: all.filter((one) => one !== own && one.carriers.some(canBeHit)),
-    findTarget: () => find(target),
+    findTarget: async () => (isOfEndpoint ? ((await findEndpoint()) ?? findNearestMember()) : find(target)),
+    findEndpoint,
     sharesHost: failsWith,
     candidates: firstLeader === undefined ? members.filter(({ name }) => !readTags(tags?.[name]).nofailover) : [],
     switchOver: async ({ name }) => {

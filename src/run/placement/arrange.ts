@@ -26,7 +26,7 @@ export async function arrangePlacement(wanted: WantedPlacement, context: Placeme
   const holder = fixed && (await findHolder(fixed));
   if (!fixed || !holder || wanted.target === 'vip-holder') return obstacles;
   // A role that is on the leader's host is on that of no standby.
-  const isBesideLeader = (wanted[fixed.role] === 'same-host') === (wanted.target === 'leader');
+  const isBesideLeader = (wanted[fixed.role] === 'same-host') === ['leader', 'dcs-endpoint'].includes(wanted.target);
   const leader = context.candidates.find((node) => context.sharesHost(node, holder) === isBesideLeader);
   if (!leader) return obstacles;
   await context.switchOver(leader);

@@ -6,6 +6,7 @@ import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
 import type { PlacedRole } from '../../history/placement.js';
 import { dcsLeadersAmong, type ResolveContext } from '../../scenario/faults/resolve.js';
+import { listConnections } from '../../infra/remote/connections.js';
 
 /** A role that one of several nodes has. */
 export interface MovableRole {
@@ -34,6 +35,18 @@ export function listMovableRoles({ cluster, remoteOf, signal }: ResolveContext):
     moveTo: (wanted) => moveAddress(moving, wanted, { cluster, remoteOf, signal }),
   };
   return [dcsLeader, virtualIp];
+}
+
+/** The member of the DCS to which a Patroni talks. It draws one at its start, and keeps it until a request fails. */
+export async function findDcsEndpoint(
+  node: StackNode,
+  { cluster, remoteOf }: ResolveContext,
+): Promise<StackNode | undefined> {
+  const peers = (await listConnections(remoteOf(node.ref))).map(({ peer }) => peer.address);
+  // It can have an idle connection left to the member that it asked for the list of members.
+  const count = ({ ip }: StackNode): number => peers.filter((peer) => peer === ip).length;
+  const used = dcsNodes(cluster).filter((member) => count(member) > 0);
+  return used.toSorted((a, b) => count(b) - count(a))[0];
 }
 
 async function moveDcsLeader([successor]: readonly StackNode[], cluster: Cluster, signal: AbortSignal): Promise<void> {

@@ -33,6 +33,11 @@ export const builtInShape = {
     .optional()
     .meta({ readOnly: true })
     .describe('Its faults strike at their worst moment and in their worst place: written by the harness.'),
+  otherLeaders: z
+    .array(z.string())
+    .optional()
+    .meta({ readOnly: true })
+    .describe('The nodes that could be the leader instead of the worst one, for a campaign: written by the harness.'),
   departures: z
     .array(departureSchema)
     .optional()

@@ -5,8 +5,10 @@ import { POSITIONS } from '../../history/placement.js';
 export const placementSchema = z
   .strictObject({
     target: z
-      .enum(['leader', 'commit-standby', 'remote-replica', 'vip-holder'])
-      .describe('The node whose host the other keys refer to.'),
+      .enum(['leader', 'commit-standby', 'remote-replica', 'vip-holder', 'dcs-endpoint'])
+      .describe(
+        "The node whose host the other keys refer to. `dcs-endpoint` is the DCS member to which the leader's Patroni talks.",
+      ),
     dcsLeader: z.enum(POSITIONS).optional().describe("Where the DCS's leader is."),
     virtualIp: z.enum(POSITIONS).optional().describe('Where the virtual IP is.'),
   })

@@ -13,6 +13,7 @@ import { applySettings, loadStackFile } from './stack-file.js';
 import { ADDED_ROUTE } from './added-proxy.js';
 import { adaptToConfiguration, readSettings } from './adapt.js';
 import { makeWorstCase } from './worst-case.js';
+import { findWorstPlacement } from './worst-placement.js';
 import type { FurtherSetting } from '../../cluster/components/patroni/further-settings.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { UserOptions } from './user-options.js';
@@ -86,6 +87,9 @@ export async function loadToRun(
     if (needsAdapting || builtIn.acceptance) makeWorstCase(scenario);
     // A scenario for a running cluster was adapted when it was read.
     if (needsAdapting && !scenario.stack.project) await adaptToConfiguration(scenario, builtIn);
+    // On a real cluster, each move would be one more switchover.
+    const placement = scenario.isWorstCase && !scenario.stack.project && findWorstPlacement(scenario);
+    if (placement) scenario.placement ??= placement;
   }
   if (!chosen.awaitsCluster) await consultRules?.(scenario);
   await pinSource(scenario);

@@ -4,6 +4,8 @@ const ROLES: Readonly<Record<PlacedRole, string>> = { dcsLeader: "the DCS's lead
 const HOSTS: Readonly<Record<string, string>> = {
   leader: "the primary's host",
   'commit-standby': "the standby's host",
+  'remote-replica': "the other site's hosts",
+  'dcs-endpoint': "the member that the primary's Patroni uses",
   'vip-holder': "the virtual IP's host",
 };
 
