@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import { EnvironmentError, UsageError } from './errors.js';
 import { shellQuoted } from './shell.js';
+import { announceAccess } from './file-access.js';
 
 const MIB = 1024 * 1024;
 
@@ -67,6 +68,7 @@ export function encodingError(
 }
 
 async function readBytes(path: string, what: string, maxMiB: number): Promise<Buffer> {
+  announceAccess(path, 'read');
   // Reads one byte past the limit and no more: a pipe has no size to ask for.
   const bytes = await buffer(createReadStream(path, { end: maxMiB * MIB })).catch((error: unknown) => {
     const { code = 'unknown error' } = error as NodeJS.ErrnoException;

@@ -5,6 +5,7 @@ import type { FileLine } from '../../core/user-text.js';
 import { refuseStatements } from './placeholders.js';
 import { splitLines, type FileSystem, type SourceFile } from './source.js';
 import { matchesName } from '../../core/glob.js';
+import { announceAccess } from '../../core/file-access.js';
 
 /** How a kind of file includes others. */
 interface IncludeSyntax {
@@ -78,6 +79,7 @@ export async function findIncluded(written: string, folder: string): Promise<str
 }
 
 async function filesMatching(pattern: string): Promise<string[]> {
+  announceAccess(dirname(pattern), 'list');
   const names = await readdir(dirname(pattern)).catch(() => []);
   const paths = names
     .filter((name) => matchesName(name, basename(pattern)))

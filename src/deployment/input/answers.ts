@@ -11,6 +11,7 @@ import { parseEntry, parseExtraVars, parseNodes, parseRunning, parseSite, parseW
 import { readUserText } from '../../core/user-text.js';
 import { isBlock, parseBlock } from '../answer-block.js';
 import { readYaml } from '../../core/yaml/read.js';
+import { announceAccess } from '../../core/file-access.js';
 
 /** The facts in the file of answers. Each is an option, written as `--nodes: 3` or `--running etcd: 3.5.16`. */
 
@@ -58,6 +59,7 @@ const FACTS: Readonly<Record<string, AddFact>> = {
 export async function addAnswers<Given extends Options>(
   options: Given,
   notify: (text: string) => void,
+  workingDirectory = '.',
 ): Promise<Given & { answersFile?: string }> {
   if (namesPlace(options) || options.stack !== undefined) {
     if (!options.acceptFile && existsSync(ANSWERS_FILE))
@@ -67,7 +69,8 @@ export async function addAnswers<Given extends Options>(
     return options;
   }
   const folder = options.paths?.find((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
-  const usual = join(folder ?? '.', ANSWERS_FILE);
+  const usual = join(folder ?? workingDirectory, ANSWERS_FILE);
+  announceAccess(usual, 'probe');
   const files = options.acceptFile ?? (existsSync(usual) ? [usual] : []);
   if (files[0] === usual && !options.acceptFile) notify(`Your answers: ${usual}`);
   let facts: Facts = {};
@@ -111,6 +114,7 @@ async function readFacts(file: string): Promise<Facts> {
   const document = parseDocument(yaml, { version: '1.1' });
   const locate = (path: string): string => {
     const found = isAbsolute(path) ? path : join(dirname(file), path);
+    announceAccess(found, 'walk');
     if (path !== '' && existsSync(found)) return found;
     throw new InvalidArgumentError(`Expected a file, and ${found} is not there.`);
   };

@@ -27,6 +27,8 @@ export interface ReadOptions {
   check?: ((imported: ImportedStack, stack: Stack) => Promise<void>) | undefined;
   /** Reads on behind a refusal, only to learn the next questions. */
   lookahead?: Lookahead | undefined;
+  /** The folder with the answers about single files; by default the working directory. */
+  answersIn?: string | undefined;
 }
 
 /** Imports a cluster, with the nearest releases where its own cannot be had. @throws as importStack and parseImported */
@@ -53,7 +55,7 @@ export async function readConfig(
   asStackFile?: UsageError,
 ): Promise<Input> {
   const { lookahead } = options;
-  const given = await addAnswers({ paths, cluster: lookahead?.cluster }, options.log);
+  const given = await addAnswers({ paths, cluster: lookahead?.cluster }, options.log, options.answersIn);
   const { sources, unused } = await findSources({ ...given, pathOption: '--config' }).catch(async (error: unknown) => {
     throw asStackFile && (await looksLikeOurs(paths[0] ?? '')) ? asStackFile : addSteps(error, given);
   });

@@ -9,6 +9,7 @@ import type { Background } from '../../cluster/topology/add-ons/data.js';
 import { addOnsShape } from '../../cluster/topology/add-ons/registry.js';
 import type { Issue } from './checks/issue.js';
 import { parseScript, type DataKeys } from './data.js';
+import { announceAccess } from '../../core/file-access.js';
 
 /** What a command may choose in the place of those keys. */
 export interface DataChoices {
@@ -79,6 +80,7 @@ export function dataIssues({ data, background }: DataKeys): Issue[] {
     if (problem !== null) issues.push({ path, message: `expected ${expected}, got ${shownPath(file)}, ${problem}` });
   };
   sources.forEach((source, index) => {
+    announceAccess(source, 'walk');
     const file = existsSync(join(source, 'toc.dat')) ? join(source, 'toc.dat') : source;
     if (!sizes.includes(source)) check(file, 'a size (1GB), SQL or a pg_dump archive', ['stack', 'data', index]);
   });
@@ -93,6 +95,7 @@ export function dataIssues({ data, background }: DataKeys): Issue[] {
 const PACKERS = { zstd: '28b52ffd', xz: 'fd377a58', bzip2: '425a68', lz4: '04224d18', zip: '504b0304' };
 
 function fileProblem(path: string): string | null {
+  announceAccess(path, 'skim');
   const head = Buffer.alloc(4);
   try {
     const stats = statSync(path);

@@ -6,6 +6,7 @@ import { UsageError } from '../../../core/errors.js';
 import { imagesDirectory } from '../../../core/paths.js';
 import { headOf } from '../folder/walk.js';
 import { INVALID } from './rendering.js';
+import { announceAccess } from '../../../core/file-access.js';
 
 /** In the container, each file has its absolute path below this folder. */
 export const COPY_ROOT = '/repository';
@@ -30,6 +31,7 @@ export function locateOriginal(copied: string, roots: readonly string[]): string
 /** Returns tar archives with the renderer and the text files at these paths. Links below them stay links. */
 export async function packCopy(roots: readonly string[]): Promise<Buffer[]> {
   const renderer = join(imagesDirectory(), 'ansible', 'renderer');
+  for (const root of roots) announceAccess(root, 'walk');
   const folders = roots.filter((root) => existsSync(root)).map((root) => [realpathSync(root), locateInCopy(root)]);
   let bytes = 0;
   const list = (path: string): string[] => {

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, relative, sep } from 'node:path';
 import { isFile } from '../folder/walk.js';
+import { announceAccess } from '../../../core/file-access.js';
 
 export const OUTSIDE = 'it lies outside the repository; to have it read, name it too';
 
@@ -20,6 +21,7 @@ export class Boundary {
 
   /** False for a path that leads nowhere. Git's own folder counts as outside, since a CI job keeps its token there. */
   excludes(path: string): boolean {
+    announceAccess(path, 'probe');
     const isWithin = (real: string, root: string): boolean =>
       `${real}${sep}`.startsWith(join(root, sep)) && !relative(root, real).split(sep).includes('.git');
     return findRealPath(path).some((real) => !this.roots.some((root) => isWithin(real, root)));
@@ -31,6 +33,7 @@ export class Boundary {
 
   /** Returns no names for a path that is not a readable folder within the boundary. */
   list(folder: string): string[] {
+    announceAccess(folder, 'list');
     try {
       return this.excludes(folder) ? [] : readdirSync(folder);
     } catch {

@@ -2,6 +2,7 @@ import { closeSync, openSync, readdirSync, readSync, realpathSync, statSync, typ
 import { join, normalize, sep } from 'node:path';
 import { UsageError } from '../../../core/errors.js';
 import { AMBIGUOUS, type Leave } from './file-list.js';
+import { announceAccess } from '../../../core/file-access.js';
 
 /** A regular file. The walk is synchronous, which is several times quicker for thousands of small files. */
 export interface Entry {
@@ -64,6 +65,7 @@ function operandAt(given: string): Entry & { isFolder: boolean } {
       code: 'FILE_MISSING',
       ...(hint !== undefined && { hint }),
     });
+  announceAccess(path, 'walk');
   let stats;
   try {
     stats = statSync(given);
@@ -86,6 +88,7 @@ function childrenOf(path: string, leave: Leave): Dirent[] {
 
 /** The file behind a link. A folder behind one is walked anyway, unless it lies outside the `roots`. */
 function behind(link: Entry, roots: readonly string[], leave: Leave): Entry[] {
+  announceAccess(link.path, 'skim');
   try {
     const [realPath, stats] = [realpathSync(link.path), statSync(link.path)];
     if (stats.isDirectory() && !roots.some((root) => `${realPath}${sep}`.startsWith(`${root}${sep}`)))
@@ -98,6 +101,7 @@ function behind(link: Entry, roots: readonly string[], leave: Leave): Entry[] {
 }
 
 export function isFile(path: string): boolean {
+  announceAccess(path, 'probe');
   try {
     return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
   } catch {
@@ -109,6 +113,7 @@ const buffer = Buffer.alloc(HEAD_BYTES);
 
 /** The start of a file. One with a NUL byte, as in UTF-16, `isBinary` and has no text. */
 export function headOf(path: string): { text: string; isBinary: boolean } | { error: string } {
+  announceAccess(path, 'skim');
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, 'r');
