@@ -10,7 +10,7 @@ import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
 import { newRunOwner, PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL, runLabelOf } from '../../infra/docker/labels.js';
 import { contentHash, imageName, suiteOfImage, tagOf } from '../../infra/images/build-context.js';
-import { checkedPath, sortAlerts } from '../programs/haproxy/alerts.js';
+import { checkedPath, listUnendedFiles, sortAlerts } from '../programs/haproxy/alerts.js';
 import type { HaproxySource } from '../programs/haproxy/source.js';
 import type { ImportedStack } from './import-stack.js';
 
@@ -65,7 +65,11 @@ async function checkFiles(proxy: Proxy, file: string, ask: (script: string) => P
   const skipped = new Set<number>();
   for (let round = 1; round <= MOST_ROUNDS; round += 1) {
     const { said, failure } = await ask(writeScript(proxy, skipped));
-    if (failure !== undefined) return [`HAProxy has not checked ${file}: ${failure}`];
+    if (failure !== undefined) {
+      const unended = listUnendedFiles(proxy.source);
+      if (unended.length > 0) throw describeRefusal(`HAProxy would refuse ${file}:`, unended, proxy.source);
+      return [`HAProxy has not checked ${file}: ${failure}`];
+    }
     const { refusals, ofOtherRelease, linesOfHost } = sortAlerts(said, proxy.source, skipped.size > 0);
     const name = `HAProxy ${/^HAProxy version ([\d.]+)/m.exec(said)?.[1]}`;
     if (refusals.length > 0) throw describeRefusal(`${name} refuses ${file}:`, refusals, proxy.source);

@@ -59,9 +59,7 @@ export function sortAlerts(said: string, source: HaproxySource, lacksLines: bool
   const isNewer = source.sections.some(({ kind }) => kind === 'healthcheck');
   const isSameRelease = release === undefined ? !isNewer : `${release}.`.startsWith(`${branch}.`);
   const isRefusal = ({ words }: Alert): boolean =>
-    MISSING_LF.test(words)
-      ? release === undefined || isSince(release, MISSING_LF_SINCE)
-      : isSameRelease || OF_BYTES.test(words);
+    MISSING_LF.test(words) ? needsLastNewline(source) : isSameRelease || OF_BYTES.test(words);
   const format = ({ line, words }: Alert): string => {
     if (line === undefined) return words;
     const shown = HAS_SECRET.test(lines[line - 1] ?? '') ? words.replace(/['"`].*/, '…') : words;
@@ -73,6 +71,18 @@ export function sortAlerts(said: string, source: HaproxySource, lacksLines: bool
     refusals: counted.filter(isRefusal).map(format),
     ofOtherRelease: counted.filter((one) => !isRefusal(one)).map(format),
   };
+}
+
+function needsLastNewline({ reading: { release } }: HaproxySource): boolean {
+  return release === undefined || isSince(release, MISSING_LF_SINCE);
+}
+
+/** Returns HAProxy's refusal of each file whose last line has no end. That takes no HAProxy to tell. */
+export function listUnendedFiles(source: HaproxySource): string[] {
+  const unended = source.files.filter(({ bytes }) => bytes?.length && bytes.at(-1) !== 0x0a);
+  return (needsLastNewline(source) ? unended : []).map(
+    ({ path, text }) => `${path}:${text.split('\n').length}:1: Missing LF on last line`,
+  );
 }
 
 /** The lines that a twin leaves out are those that depend on the user's host or release. */
