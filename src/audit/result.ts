@@ -13,6 +13,7 @@ import type { HarmKind } from '../verdict/hazards/harms.js';
 import type { ClusterPicture } from './cluster/describe.js';
 import type { CancelledCounts } from '../verdict/measure/results.js';
 import type { Situation } from '../rules/rule.js';
+import type { FailedPart } from '../verdict/checks/result.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
 
@@ -54,6 +55,8 @@ export interface Measure {
   sign?: Sign | undefined;
   /** Of a `failed-check`: its name. */
   check?: string | undefined;
+  /** Of a `failed-check`: what has failed within it. */
+  failures?: readonly FailedPart[];
   /** The known bug by which the run explains it. */
   bug?: string | undefined;
   /** Of an `outage`: its length with the part of a check's interval that the run happened not to use. */

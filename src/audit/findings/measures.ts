@@ -6,6 +6,7 @@ import { readHarm, readUnformed } from './readings.js';
 import type { Measure } from '../result.js';
 import { findCheck, findDefinition, hasTag, type CheckName } from '../../verdict/checks/index.js';
 import type { Check } from '../../verdict/checks/result.js';
+import { listFailedParts } from '../../verdict/checks/failed-parts.js';
 
 /** A run's checks, sorted by the harm that they are about. A harm is a failed check, and its absence takes a pass. */
 
@@ -77,7 +78,12 @@ function measureChecks(result: RunResult): Measure[] {
     const shown = kind === 'failed-check' ? failures : [tellingCheck('fail', failures) ?? []].flat();
     if (shown.length > 0)
       return shown.flatMap((check) =>
-        readHarm(kind, result, check).map((one) => ({ reason: describeFailure(check, result), ...one, isHarm: true })),
+        readHarm(kind, result, check).map((one) => ({
+          reason: describeFailure(check, result),
+          ...one,
+          ...(kind === 'failed-check' && { failures: listFailedParts(check) }),
+          isHarm: true,
+        })),
       );
     const needed = LOOKED_FOR[kind];
     const open = checks.find(

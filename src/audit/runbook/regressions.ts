@@ -3,6 +3,13 @@ import type { Observation } from '../result.js';
 import { bearsOn } from './bearing.js';
 import type { Change } from './change.js';
 import type { Proof } from './proof.js';
+import {
+  allowedMs,
+  DEFAULT_OF_CHANGE,
+  judgeRegression,
+  type Difference,
+  type Reading,
+} from '../../commands/campaign/regression.js';
 
 /** What the drills have measured without the change. */
 export interface Before {
@@ -11,27 +18,49 @@ export interface Before {
   findSpreadMs: (drill: string) => number;
 }
 
-/** The harms of a changed twin that the drills had shown to be absent before, the worst first. */
+/** The harms of a changed twin that are worse than all that the drills had shown before, the worst first. */
 export function regressionsOf(before: Before, after: readonly Observation[]): Observation[] {
-  const wasAbsent = ({ drill, kind }: Observation): boolean =>
-    before.observations.some((old) => !old.isHarm && old.drill === drill && old.kind === kind);
-  return after.filter((one) => one.isHarm && wasAbsent(one) && !happenedBefore(one, before)).toSorted(byGravity);
+  return after.filter((one) => one.isHarm && hasGotWorse(one, before)).toSorted(byGravity);
 }
 
-/**
- * Whether the unchanged twin was as badly off: in the same drill, just below the limit, or in
- * leader-kill. A dead leader costs ttl, whatever else a drill does to it.
- */
-function happenedBefore(harm: Observation, { observations, findSpreadMs }: Before): boolean {
-  if (harm.lastsUntilHeal || (harm.unit !== 'ms' && harm.kind !== 'loss')) return false;
-  const toleranceMs = harm.unit === 'ms' ? findSpreadMs(harm.drill) : 0;
-  return observations.some((old) => {
-    const isComparable =
-      old.drill === harm.drill
-        ? harm.unit === 'ms'
-        : old.drill === 'leader-kill' && harm.situations.includes('leader-gone');
-    return isComparable && old.kind === harm.kind && !old.lastsUntilHeal && harm.value <= old.value + toleranceMs;
+function hasGotWorse(harm: Observation, { observations, findSpreadMs }: Before): boolean {
+  const ofDrill = observations.filter(({ drill }) => drill === harm.drill);
+  const own = ofDrill.filter(({ kind }) => kind === harm.kind);
+  // A drill that was aborted has only harms, and an old mistake may have kept it from measuring this one.
+  if (own.length === 0 || ofDrill.every(({ isHarm }) => isHarm)) return false;
+  // A dead leader costs ttl, and the last writes of an asynchronous cluster, whatever else a drill does to it.
+  const isOfDeadLeader = harm.situations.includes('leader-gone') && (harm.unit === 'ms' || harm.kind === 'loss');
+  const ofLeaderKill = observations.filter(
+    ({ drill, kind, lastsUntilHeal }) =>
+      isOfDeadLeader && drill === 'leader-kill' && drill !== harm.drill && kind === harm.kind && !lastsUntilHeal,
+  );
+  const spreadMs = harm.unit === 'ms' ? findSpreadMs(harm.drill) : 0;
+  const differences = [
+    ...own.map((old) => (harm.unit === 'ms' ? compareTimes(old, harm, spreadMs) : compareFailures(old, harm))),
+    ...ofLeaderKill.map((old) => compareValues(old, harm, spreadMs)),
+  ];
+  return differences.every((difference) => judgeRegression(difference) === 'regression');
+}
+
+function compareValues(old: Observation, harm: Observation, allowed: number): Difference {
+  const more = harm.value - old.value;
+  const [before, now] = [{ isEndless: old.lastsUntilHeal }, { isEndless: harm.lastsUntilHeal }];
+  return { before, now, growth: { low: more, high: more }, allowed };
+}
+
+/** A time that was a harm already may grow as much as with `run --against`, and a busy machine leaves that open. */
+function compareTimes(old: Observation, harm: Observation, spreadMs: number): Difference {
+  if (!old.isHarm) return compareValues(old, harm, spreadMs);
+  const difference = compareValues(old, harm, Math.max(spreadMs, allowedMs(DEFAULT_OF_CHANGE, old.value)));
+  const isOpen = harm.isMachineBusy ?? old.isHealed ?? old.unended;
+  return isOpen ? { ...difference, growth: { low: 0, high: Infinity } } : difference;
+}
+
+function compareFailures(old: Observation, harm: Observation): Difference {
+  const read = ({ isHarm, failures, kind, text }: Observation): Reading => ({
+    failures: isHarm ? (failures ?? [{ key: kind, reason: text }]) : [],
   });
+  return { before: read(old), now: read(harm), allowed: 0 };
 }
 
 /** Why a fix was taken out, as a clause. */

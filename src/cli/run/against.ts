@@ -1,33 +1,34 @@
+import { existsSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { parseMaxRegression, type MaxRegression } from '../../commands/campaign/regression.js';
-import { findBase } from '../../commands/change/base.js';
-import { DEFAULT_OF_CHANGE } from '../../commands/change/compare.js';
-import { isClusterUntouched, listEditedFiles } from '../../commands/change/edits.js';
-import {
-  formatChange,
-  renderChangeJUnit,
-  renderChangeMarkdown,
-  type ShownChange,
-} from '../../commands/change/report.js';
-import { NO_DELTA, type ChangeResult } from '../../commands/change/result.js';
+import { dirname, join, resolve } from 'node:path';
+import { DEFAULT_OF_CHANGE, parseMaxRegression } from '../../commands/campaign/regression.js';
+import { describeChange } from '../../commands/change/page.js';
+import { planChange } from '../../commands/change/plan.js';
+import { drawAnswer, formatChange, renderChangeJUnit, type ShownChange } from '../../commands/change/report.js';
+import { judgeChange, type ChangeResult } from '../../commands/change/result.js';
+import { findBase } from '../../commands/change/revision.js';
 import { ChangeRuns } from '../../commands/change/runs.js';
+import { prepareSide } from '../../commands/change/side.js';
+import { readChange, storeChange } from '../../commands/change/store.js';
+import type { StackOptions } from '../../commands/request/parts.js';
 import type { Request } from '../../commands/request/request.js';
-import { UsageError, type ChaosError } from '../../core/errors.js';
+import { requireConfig } from '../../commands/request/require-config.js';
+import { ExitCode, firstLine, UsageError, type ChaosError } from '../../core/errors.js';
 import { orRefuse, write, writeWhole } from '../../core/output.js';
 import { packageVersion } from '../../core/paths.js';
 import { INDEX_STAMP, requireReplaceable } from '../../core/replaceable.js';
-import { shellQuoted } from '../../core/shell.js';
-import { shownPath } from '../../core/shown-path.js';
 import type { JobListener } from '../../run/jobs/job.js';
-import { writeOverview } from '../../run/jobs/overview.js';
 import type { FileJob } from '../../run/jobs/prepare.js';
-import { describeContext } from '../../run/output/reports.js';
-import { foldVerdicts } from '../../verdict/checks/fold.js';
-import { endWith, failureOf } from '../ending.js';
+import { createCommandDirectory } from '../../run/output/directory.js';
+import { findRuns } from '../../run/output/find-runs.js';
+import { refuseForeignIndex } from '../../run/output/index-files.js';
+import { writeIndex } from '../../run/output/write-index.js';
+import { toMarkdown } from '../../verdict/report/document/markdown.js';
+import { endWith, errorOf, failureOf } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
+import { checkWithPrograms, validateCommand } from '../scenarios/validate.js';
 import { log, logWhatFilesSay, progressOf } from './run-progress.js';
 import { prepareSelection, runOnMachine, type Selected } from './run-selection.js';
 import type { RunCommandOptions } from './run.js';
@@ -41,37 +42,60 @@ export async function runAgainst(
   request: Request,
   options: RunCommandOptions,
 ): Promise<CommandResult> {
-  const { config: paths } = request.stack;
-  if (!paths) throw new UsageError('expected --against with --config: it compares two versions of those files');
-  const most = options.maxRegression === undefined ? DEFAULT_OF_CHANGE : parseMaxRegression(options.maxRegression);
-  const summaryFile = join(options.out, SUMMARY_FILE);
-  requireReplaceable(summaryFile, 'index', '--out');
-  // A job that shows this file must not get that of an earlier command.
-  await rm(summaryFile, { force: true });
-  const base = await findBase(against, paths);
-  const edited = listEditedFiles(base, paths, [options.out, options.junit ?? []].flat());
-  const common = { schemaVersion: 1, kind: 'change', harnessVersion: packageVersion(), against } as const;
-  if (await isClusterUntouched(base, paths, edited)) {
-    const change = { ...common, ...NO_DELTA, verdict: 'pass', isUntouched: true, failures: [], unrun: [] } as const;
-    return endChange(change, [], options, null);
-  }
+  const { stack } = request;
+  const { out, junit, maxRegression } = options;
+  if (!stack.config) throw new UsageError('expected --against with --config: it compares two versions of those files');
+  const most = maxRegression === undefined ? DEFAULT_OF_CHANGE : parseMaxRegression(maxRegression);
+  await removeSummary(out);
+  requireConfig(stack.config);
+  const base = await findBase(against, stack.config);
+  const check = checkWithPrograms(stack, log);
+  const now = await prepareSide(() => prepareSelection(selection, request, { ...options, check }));
+  const outputs = [out, join(out, 'changes'), junit ?? []].flat();
+  const plan = await planChange(base, now, { stack, outputs, maxRegression });
+  const isUntouched = plan.isUntouched && (await hasUsableReleases(now.jobs, stack));
+  const hasIndex = now.jobs.length > 1;
+  if (hasIndex) refuseForeignIndex(out);
 
-  const prepared = await prepareSelection(selection, request, options);
-  await logWhatFilesSay(prepared.jobs, { chosenRoutes: options.routes, isBrief: true });
-  const runs = await ChangeRuns.prepare(base, prepared, request.stack, edited);
-  const indexIn = prepared.jobs.length > 1 ? options.out : undefined;
-  await writeOverview([], { indexIn });
-  const failure = await failureOf(runBothSides(runs, request, options, most));
-  const { failures, counted, unrun } = runs.judge(most);
-  if (failure && failures.length === 0) throw failure;
-  await writeOverview(counted, { indexIn });
-  const verdict = foldVerdicts([...failures.map((one) => one.verdict), unrun.length > 0 ? 'inconclusive' : 'pass']);
-  const change = { ...common, ...runs.delta, verdict, isUntouched: false, whyNoBase: runs.whyNoBase, failures, unrun };
-  const shown = counted.map(async ({ result, directory }) => ({
-    result,
-    context: await describeContext(result, directory),
-  }));
-  return endChange(change, await Promise.all(shown), options, failure);
+  const startedAt = new Date().toISOString();
+  const directory = createCommandDirectory(join(out, 'changes'), { startedAt, seed: now.jobs[0]?.seed ?? 0 });
+  const runs = new ChangeRuns(plan, most, directory);
+  const save = (error?: string): Promise<ShownChange> => {
+    const found = { ...plan.facts, ...(isUntouched ? { failures: [], unrun: [] } : runs.judge()), error };
+    const stamp = { schemaVersion: 1, kind: 'change', harnessVersion: packageVersion(), startedAt } as const;
+    return writeChange(directory, { ...stamp, verdict: judgeChange(found), isUntouched, ...found }, options);
+  };
+  let failure: ChaosError | null = null;
+  if (!isUntouched) {
+    await logWhatFilesSay(now.jobs, { chosenRoutes: options.routes, isBrief: true });
+    // Written now and after every run, so that a command that is killed leaves no pass behind.
+    await save();
+    failure = await failureOf(runBothSides(runs, request, options, save));
+  }
+  const error = errorOf(failure);
+  const shown = await save(error && firstLine(error));
+  if (hasIndex) await writeIndex(out, await findRuns([directory], out));
+  return endChange(shown, failure, options.json);
+}
+
+/** Shows a stored change, and rewrites its page. @throws as readChange */
+export async function reportChangeCommand(directory: string): Promise<CommandResult> {
+  return endChange(await storeChange(resolve(directory), await readChange(directory)), null, false);
+}
+
+/** A job that shows this file must not get that of an earlier command. */
+async function removeSummary(out: string): Promise<void> {
+  const file = join(out, SUMMARY_FILE);
+  requireReplaceable(file, 'index', '--out');
+  if (existsSync(file)) await orRefuse(file, () => rm(file));
+}
+
+/** Only `validate` and a run find out that chosen releases do not exist, or cannot run a scenario. */
+async function hasUsableReleases(jobs: readonly FileJob[], stack: StackOptions): Promise<boolean> {
+  const hasChosen = ({ scenario }: FileJob): boolean =>
+    !scenario.userOptions?.hasReleasesOfFiles && (stack.suite ?? scenario.stack.versions) !== undefined;
+  if (!jobs.some(hasChosen)) return true;
+  return (await validateCommand({ ...stack, files: jobs.map(({ file }) => file) })).exitCode === ExitCode.pass;
 }
 
 /** Runs each failure once on each side, and once more where the difference may not be the change's. */
@@ -79,7 +103,7 @@ async function runBothSides(
   runs: ChangeRuns,
   { execution }: Request,
   { verbose }: RunCommandOptions,
-  most: MaxRegression,
+  save: () => Promise<unknown>,
 ): Promise<void> {
   const context = { signal: interruptible(log), log };
   const listen = (jobs: readonly FileJob[], how: Request['execution']): JobListener<FileJob> => {
@@ -90,32 +114,34 @@ async function runBothSides(
         await progress.onEnd(job, outcome);
         const { events: _events, ...kept } = outcome;
         runs.add(job, kept);
+        await save();
       },
     };
   };
   await runOnMachine(runs.listJobs(), execution, listen, context);
-  const { jobs, isMachineBusy } = runs.listRepeats(most);
+  const { jobs, isMachineBusy } = runs.listRepeats();
   if (jobs.length === 0) return;
   log('The difference is near the limit, or no timer explains it. So both sides run once more.');
   await runOnMachine(jobs, isMachineBusy ? { workers: 1, ...execution } : execution, listen, context);
 }
 
-async function endChange(
+async function writeChange(
+  directory: string,
   change: ChangeResult,
-  runs: ShownChange['runs'],
-  { out, junit, json, config = [], set = [] }: RunCommandOptions,
-  failure: ChaosError | null,
-): Promise<CommandResult> {
-  const words = [...config.flatMap((path) => ['--config', path]), ...set.flatMap((pair) => ['--set', pair])];
-  const formatCommand = (scenario: string): string =>
-    `patroni-chaos run ${[scenario, ...words, '--against', change.against].map(shellQuoted).join(' ')}`;
-  const shown = { change, runs, formatCommand, index: shownPath(join(out, 'index.html')) };
-  await orRefuse(out, () => mkdir(out, { recursive: true }));
-  await writeWhole(join(out, SUMMARY_FILE), INDEX_STAMP + renderChangeMarkdown(shown));
+  { out, junit }: RunCommandOptions,
+): Promise<ShownChange> {
+  const shown = await storeChange(directory, change);
+  await writeWhole(join(out, SUMMARY_FILE), INDEX_STAMP + toMarkdown(describeChange(shown, out)));
   if (junit !== undefined) {
-    await orRefuse(junit, () => mkdir(join(junit, '..'), { recursive: true }));
+    await orRefuse(junit, () => mkdir(dirname(junit), { recursive: true }));
     await write(junit, renderChangeJUnit(shown));
   }
+  return shown;
+}
+
+function endChange(shown: ShownChange, failure: ChaosError | null, json: boolean): CommandResult {
+  const report = resolve(shown.report);
+  const document = { ...shown.change, headline: drawAnswer(shown).headline, directory: dirname(report), report };
   const summary = (screen: Parameters<typeof formatChange>[1]): string => formatChange(shown, screen);
-  return endWith({ exitCode: exitCodeOfVerdict(change), failure, document: change, summary }, json);
+  return endWith({ exitCode: exitCodeOfVerdict(shown.change), failure, document, summary }, json);
 }

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { shownPath } from '../../core/shown-path.js';
 import { runIndex } from '../../verdict/report/run-index/run-index.js';
@@ -13,10 +14,11 @@ import { exitCodeOfVerdict } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { rejudgeCommand } from './replay.js';
 import { terminalWidth, useColor } from './screen.js';
+import { CHANGE_FILE } from '../../run/output/find-changes.js';
 
 /**
- * For one run directory: judges its history again and rewrites its reports. For one campaign: shows it and rewrites its
- * reports. For folders of runs: writes `index.html` and `index.md` with the trend of their campaigns; the worst
+ * For one run directory: judges its history again and rewrites its reports. For one campaign or change: shows it and
+ * rewrites its reports. For folders of runs: writes `index.html` and `index.md` with the trend of their campaigns; the worst
  * result decides the exit code.
  * @throws UsageError RUN_DIRECTORY_INVALID if there is no run.
  */
@@ -25,6 +27,8 @@ export async function reportCommand(folders: readonly string[], { out }: { out?:
   if (folders.length === 1 && only !== undefined && out === undefined && isRun(only)) return rejudgeCommand(only);
   if (folders.length === 1 && only !== undefined && out === undefined && holdsCampaign(only))
     return (await import('../campaign/report.js')).reportCampaignCommand(only);
+  if (folders.length === 1 && only !== undefined && out === undefined && existsSync(join(only, CHANGE_FILE)))
+    return (await import('./against.js')).reportChangeCommand(only);
   const place = out ?? commonFolder(folders);
   const found = await findRuns(folders, place);
   await writeIndex(place, found);

@@ -7,6 +7,7 @@ import { prepareJobs, type FileJob, type JobChoices } from '../../run/jobs/prepa
 import { ACCEPTANCE } from '../../scenario/file/acceptance-schema.js';
 import { readChoices } from './read-choices.js';
 import { log } from './run-progress.js';
+import type { ReadOptions } from '../../deployment/input/read-config.js';
 
 /** From the scenarios that `run` was asked for to their runs, with or without `--against`. */
 
@@ -14,15 +15,16 @@ export type Selected = Parameters<typeof prepareJobs>[0];
 
 interface SelectionOptions extends Pick<Execution, 'attach' | 'attachTo'>, Pick<JobChoices, 'out' | 'seed'> {
   tag?: string | undefined;
+  check?: ReadOptions['check'];
 }
 
 /** Reads the configuration and the scenarios, and narrows `selection` to what applies. @throws UsageError */
 export async function prepareSelection(
   selection: Selected,
   { stack, target }: Request,
-  { attach, attachTo, out, seed, tag }: SelectionOptions,
+  { attach, attachTo, out, seed, tag, check }: SelectionOptions,
 ): Promise<{ choices: JobChoices; jobs: FileJob[] }> {
-  const choices = { ...(await readChoices(stack, selection.selected[0], { log, attach, attachTo })), out, seed };
+  const choices = { ...(await readChoices(stack, selection.selected[0], { log, attach, attachTo, check })), out, seed };
   return { choices, jobs: await prepareApplying(selection, { ...choices, awaitsCluster: target !== undefined }, tag) };
 }
 

@@ -24,6 +24,7 @@ import { printMessage, terminalWidth, useColor } from '../run/screen.js';
 import { hasDefaultsOfPatroni, summarizeConfig } from '../run/config-summary.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
+import type { ReadOptions } from '../../deployment/input/read-config.js';
 
 export type ValidateFlags = Omit<RunFlags, 'setup'> & { printCluster?: boolean };
 
@@ -71,12 +72,7 @@ export async function validateCommand({
   const lines: string[] = [];
   const choices = await readChoices(options, files[0], {
     log: printMessage,
-    check: async (imported, stack) => {
-      const { checkProxies } = await import('../../deployment/sources/check-proxies.js');
-      const { chooseReleases } = await import('../../deployment/sources/check-own-haproxy.js');
-      const notes = await checkProxies(imported, chooseReleases(stack, options), printMessage);
-      lines.push(...notes.map((note) => `warning: ${note}`));
-    },
+    check: checkWithPrograms(options, (note) => lines.push(`warning: ${note}`)),
   });
   if (files.length === 0 && !choices.userStack)
     throw new UsageError('expected a scenario, a file or --config, got nothing', { code: 'NOTHING_TO_RUN' });
@@ -99,6 +95,15 @@ export async function validateCommand({
   const [summary] = summaries;
   if (summary !== undefined) printMessage(summary);
   return { exitCode, stdout: `${lines.join('\n')}\n` };
+}
+
+/** Has the real programs check the user's files and those of the twin. `warn` gets what they could not check. */
+export function checkWithPrograms(options: StackOptions, warn: (note: string) => void): ReadOptions['check'] {
+  return async (imported, stack) => {
+    const { checkProxies } = await import('../../deployment/sources/check-proxies.js');
+    const { chooseReleases } = await import('../../deployment/sources/check-own-haproxy.js');
+    for (const note of await checkProxies(imported, chooseReleases(stack, options), printMessage)) warn(note);
+  };
 }
 
 /** Adds to `summaries` the test cluster that a scenario makes of the user's configuration. */

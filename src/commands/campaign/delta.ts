@@ -59,8 +59,10 @@ type Recorded = Pick<ComparedConfiguration, 'configuration'>;
 /** Empty if one of the cells is of a release that stored no findings. */
 function listOwnFindings({ configuration: own }: Recorded, { configuration: other }: Recorded): Finding[] {
   if (!own || !other) return [];
-  const known = new Set(other.findings.map(formatKey));
-  return own.findings.filter((finding) => !known.has(formatKey(finding)));
+  // A finding that has become severe is a new risk.
+  const covers = (known: Finding, finding: Finding): boolean =>
+    formatKey(known) === formatKey(finding) && !(finding.isSevere && known.isSevere === false);
+  return own.findings.filter((finding) => !other.findings.some((known) => covers(known, finding)));
 }
 
 function formatKey({ rule, of = '' }: Finding): string {

@@ -1,50 +1,77 @@
-import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
-import { basename, join, relative, resolve } from 'node:path';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { UsageError } from '../../core/errors.js';
+import type { AccessListener } from '../../core/file-access.js';
 import { shownPath } from '../../core/shown-path.js';
-import { requireConfig } from '../request/require-config.js';
-import { checkOutRevision, findRevision } from './revision.js';
+import { isWithin } from './paths.js';
 
-/** The configuration before a change. */
+/** The configuration before a change: a folder, or a revision that is checked out into one. */
 export interface Base {
   /** As the user has typed it: origin/main. */
   name: string;
   /** Those of `--config` that it has, in its own place. None if the change adds the configuration. */
   paths: string[];
-  /** The files that may differ. A file that only one side has is not there on the other. */
-  candidates: FilePair[];
-  /** Of a revision: the folder that stands for the repository's. */
+  /** The files and folders that stand for each other. The first pair that contains a path counts, and else the last. */
+  places: FilePair[];
+  /** The bits of a file's mode that it keeps. */
+  modeMask: number;
+  /** Of a revision: the temporary folder that stands for the repository's. */
   root?: string;
-  /** Until this is called, only the candidates need be there. */
-  complete: () => Promise<void>;
+  /** Of a revision that is ahead of the change: the last commit that both have. */
+  mergeBase?: string;
+  /** Puts a path of its own in place. */
+  fetch?: AccessListener;
+  /** Of the change's files that it lacks, returns those that the change has not added either, such as ignored ones. */
+  listUntracked?: (paths: readonly string[]) => string[];
 }
 
-/** The absolute paths of one file. */
+/** The absolute paths of one file or folder on both sides. */
 export interface FilePair {
   before: string;
   now: string;
 }
 
-const INVALID = { code: 'BASE_INVALID' };
+export const INVALID_BASE = { code: 'BASE_INVALID' };
 
-/** Finds what `--against` names. `paths` are those of `--config`. @throws UsageError `BASE_INVALID` */
-export async function findBase(name: string, paths: readonly string[]): Promise<Base> {
-  requireConfig(paths);
-  if (!existsSync(name)) return checkOutRevision(name, paths);
-  if (await findRevision(name, '.'))
-    throw new UsageError(`--against: ${name} is both a git revision and a path`, {
-      ...INVALID,
-      hint: `Write ./${name} for the path, or ${name}~0 for the revision.`,
-    });
+/** Takes a folder or a file as the base. `paths` are those of `--config`, and exist. @throws UsageError `BASE_INVALID` */
+export function openFolder(name: string, paths: readonly string[]): Base {
   const pairs = paths.map((path) => ({ now: resolve(path), before: resolve(locateIn(name, path, paths.length)) }));
   if (pairs.every(({ before, now }) => existsSync(before) && realpathSync(before) === realpathSync(now)))
-    throw new UsageError(`expected --against with other files than those of --config, got ${name}`, INVALID);
+    throw new UsageError(`expected --against with other files than those of --config, got ${name}`, INVALID_BASE);
+  const [first = ''] = paths;
+  const isOfOnlyFolder = paths.length === 1 && statSync(first).isDirectory() && !hasCopy(name, first);
+  const whole = { now: resolve(isOfOnlyFolder ? first : '.'), before: resolve(isFile(name) ? dirname(name) : name) };
   return {
     name,
     paths: pairs.flatMap(({ before }) => (existsSync(before) ? relative('.', before) || '.' : [])),
-    candidates: pairs.flatMap(pairFiles),
-    complete: () => Promise.resolve(),
+    places: [...pairs, whole],
+    modeMask: 0o777,
   };
+}
+
+function isFile(path: string): boolean {
+  return statSync(path).isFile();
+}
+
+function hasCopy(base: string, path: string): boolean {
+  return existsSync(join(base, relative('.', path))) && !relative('.', path).startsWith('..');
+}
+
+/** The folder is a copy of the working directory, of the only folder of `--config`, or of the folder of its files. */
+function locateIn(base: string, path: string, count: number): string {
+  if (isFile(base)) {
+    if (count === 1 && isFile(path)) return base;
+    throw new UsageError(`expected --against with a folder or a git revision, got the file ${base}`, INVALID_BASE);
+  }
+  if (hasCopy(base, path)) return join(base, relative('.', path));
+  return count === 1 && statSync(path).isDirectory() ? base : join(base, basename(path));
+}
+
+/** Returns an absolute path of one side with its counterpart on the other. */
+export function pairPath({ places }: Base, side: keyof FilePair, path: string): FilePair {
+  const place = places.find((pair) => isWithin(path, pair[side])) ?? places.at(-1) ?? { before: path, now: path };
+  const below = relative(place[side], path);
+  return { before: join(place.before, below), now: join(place.now, below) };
 }
 
 /** Names the files of a revision in a text as git does: origin/main:cluster/db1.yml. */
@@ -52,31 +79,4 @@ export function showInBase({ root, name }: Base, text: string): string {
   return root === undefined
     ? text
     : [root, shownPath(root)].reduce((rest, one) => rest.replaceAll(`${one}/`, () => `${name}:`), text);
-}
-
-/** The folder is a copy of the working directory, of the only folder of `--config`, or of the folder of its files. */
-function locateIn(base: string, path: string, count: number): string {
-  if (statSync(base).isFile()) {
-    if (count === 1 && statSync(path).isFile()) return base;
-    throw new UsageError(`expected --against with a folder or a git revision, got the file ${base}`, INVALID);
-  }
-  const copy = join(base, relative('.', path));
-  if (existsSync(copy) && !relative('.', path).startsWith('..')) return copy;
-  return count === 1 && statSync(path).isDirectory() ? base : join(base, basename(path));
-}
-
-function pairFiles({ before, now }: FilePair): FilePair[] {
-  if (statSync(now).isFile()) return [{ before, now }];
-  const names = new Set([...listFiles(before, now), ...listFiles(now, before)]);
-  return [...names].map((name) => ({ before: join(before, name), now: join(now, name) }));
-}
-
-/** One side may lie in the folder of the other. */
-function listFiles(folder: string, other: string, below = ''): string[] {
-  const path = join(folder, below);
-  if (!existsSync(path) || path === other) return [];
-  return readdirSync(path, { withFileTypes: true }).flatMap((entry) => {
-    if (entry.name === '.git' || entry.name === 'node_modules') return [];
-    return entry.isDirectory() ? listFiles(folder, other, join(below, entry.name)) : join(below, entry.name);
-  });
 }

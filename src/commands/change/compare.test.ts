@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { exampleRun } from '../../verdict/report/testing/example.js';
-import { parseMaxRegression } from '../campaign/regression.js';
-import { compareRuns, DEFAULT_OF_CHANGE } from './compare.js';
+import { DEFAULT_OF_CHANGE, parseMaxRegression } from '../campaign/regression.js';
+import { compareRuns } from './compare.js';
 
 const { result: EXAMPLE } = exampleRun();
 
@@ -13,7 +13,7 @@ function run(floorS: number, { workS = 1, isBusy = false, fails = '', end = '', 
     worstMs: 1000 * (floorS + workS),
     ...(end && { end }),
   };
-  const failed = fails ? [{ name: fails, verdict: 'fail' }] : [];
+  const failed = fails ? [{ name: fails, verdict: 'fail', measured: 'no' }] : [];
   return {
     ...EXAMPLE,
     verdict: fails ? 'fail' : 'pass',
@@ -59,4 +59,30 @@ it.each([
 it('takes the limit of --max-regression', () => {
   const judgeBy = (text: string) => compareRuns([run(30)], [run(31)], parseMaxRegression(text)).verdict;
   expect([judgeBy('500ms'), judgeBy('5%')]).toEqual(['fail', 'pass']);
+});
+
+const failing = (check: object) =>
+  run(30, { verdict: 'fail', checks: [...run(30).checks, { verdict: 'fail', ...check }] });
+const steps = (...numbers: number[]) =>
+  failing({ name: 'steps', failures: numbers.map((one) => ({ key: `${one}`, reason: `step ${one}` })) });
+const rejoin = (measured: string, excessMs?: number) => failing({ name: 'rejoin', measured, excessMs, reason: 'late' });
+const stale = (count: number) => failing({ name: 'stale-writes', measured: `${count}`, reason: 'stale' });
+
+it.each([
+  ['the same step', steps(1), steps(1), 'pass', []],
+  ['fewer steps', steps(1, 3), steps(3), 'pass', []],
+  ['a further step', steps(1), steps(1, 3), 'fail', ['step 3']],
+  ['another step', steps(1), steps(3), 'fail', ['step 3']],
+  ['the same step on more nodes', steps(1), steps(1, 1), 'fail', ['step 1']],
+  ['a node that is late on both sides', rejoin('rewind, 41.0 s', 1000), rejoin('rewind, 48.0 s', 8000), 'pass', []],
+  ['a node that is much later', rejoin('rewind, 41.0 s', 1000), rejoin('rewind, 90.0 s', 50_000), 'fail', ['late']],
+  ['a late node that no longer returns', rejoin('rewind, 41.0 s', 1000), rejoin('not back'), 'fail', ['late']],
+  ['about as many stale writes', stale(94), stale(101), 'pass', []],
+  ['many more stale writes', stale(2), stale(300), 'fail', ['stale']],
+])('within a check that both sides fail: %s', (_what, base, change, verdict, added) => {
+  expect(compareRuns([base], [change], DEFAULT_OF_CHANGE)).toMatchObject({ verdict, added });
+});
+
+it('excuses no failure of a scenario that the change has edited', () => {
+  expect(compareRuns([steps(1)], [steps(1)], DEFAULT_OF_CHANGE, false).verdict).toBe('fail');
 });

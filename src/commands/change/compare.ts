@@ -2,12 +2,13 @@ import { hasTag } from '../../verdict/checks/index.js';
 import type { Check, Verdict } from '../../verdict/checks/result.js';
 import { isDoubt } from '../../verdict/checks/verdict.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
-import { allowedMs, type MaxRegression } from '../campaign/regression.js';
+import { listFailedParts } from '../../verdict/checks/failed-parts.js';
+import { allowedMs, judgeRegression, listNewFailures, type MaxRegression } from '../campaign/regression.js';
 
-/** The worst cases of equal runs differ by what the promotion takes, which is up to a second or so. */
-export const DEFAULT_OF_CHANGE: MaxRegression = { text: '10 %, at least 2 s', share: 0.1, floorMs: 2000 };
 /** A busy machine can move a worst case by this much and leave its timers as they are. */
 const NEAR_MS = 1000;
+/** No fault is aimed at these times and counts. Equal runs differ by a default loop_wait, or by a write of each writer. */
+const MISS_BY_CHANCE = 10;
 
 /** The longest that a failure can keep any sender from writing. */
 export interface WorstOutage {
@@ -31,6 +32,8 @@ export interface ComparedFailure {
   allowedMs?: number;
   /** The checks that fail on both sides, and that hold no limit. They do not fail the change. */
   inherited: string[];
+  /** What fails only with the change, within a check that the base fails too. */
+  added: string[];
   /** Another run of each side may settle it. */
   needsRepeat: boolean;
 }
@@ -41,17 +44,22 @@ export function pickRun<Run extends { result: RunResult }>(runs: readonly Run[])
   return find('fail') ?? find('pass') ?? runs.at(-1);
 }
 
-/** Judges a failure by its runs on both sides. Without runs of the base, the change's own verdict stands. */
+/**
+ * Judges a failure by its runs on both sides. Without runs of the base, the change's own verdict stands.
+ * `canInherit`: the scenario is the base's own, so what fails on both sides is not the change's doing.
+ */
 export function compareRuns(
   base: readonly RunResult[],
   change: readonly [RunResult, ...RunResult[]],
   most: MaxRegression,
+  canInherit = true,
 ): ComparedFailure {
   const { result } = pickRun(change.map((one) => ({ result: one }))) ?? { result: change[0] };
   const [before, now] = [findShortest(base), findShortest(change)];
-  const inherited = before ? listInherited(result, base) : [];
+  const { inherited: old, added } = compareChecks(change, before ? base : []);
+  const inherited = canInherit ? old : [];
   const own = inherited.length === 0 ? result.verdict : result.checks.some(isDoubt) ? 'inconclusive' : 'pass';
-  const common = { scenario: result.scenario, before, now, inherited };
+  const common = { scenario: result.scenario, before, now, inherited, added };
   if (!before || !now) return { ...common, verdict: own, outcome: 'unknown', needsRepeat: false };
   const allowed = allowedMs(most, before.worstMs);
   const outcome = compareOutages(before, now, allowed, change.length > 1);
@@ -61,19 +69,26 @@ export function compareRuns(
   return { ...common, verdict, outcome, allowedMs: allowed, needsRepeat };
 }
 
-/** Load lengthens only what no timer explains. So a difference is the change's if the timers alone show it too. */
+/** Load lengthens only what no timer explains. So a difference is certain as far as the timers alone show it too. */
 function compareOutages(
   before: WorstOutage,
   now: WorstOutage,
   allowed: number,
   isRepeated: boolean,
 ): ComparedFailure['outcome'] {
-  if (before.isEndless || now.isEndless) return !now.isEndless ? 'faster' : before.isEndless ? 'same' : 'slower';
   const [longerMs, ofTimersMs] = [now.worstMs - before.worstMs, now.floorMs - before.floorMs];
   const isBusy = before.isMachineBusy || now.isMachineBusy;
-  const isNear = longerMs > allowed !== ofTimersMs > allowed || (isBusy && Math.abs(longerMs - allowed) < NEAR_MS);
-  if (isNear && (isBusy || !isRepeated)) return 'unclear';
-  return longerMs > allowed ? 'slower' : longerMs < -allowed ? 'faster' : 'same';
+  const ends = isBusy
+    ? [longerMs - NEAR_MS, longerMs + NEAR_MS, ofTimersMs]
+    : [longerMs, isRepeated ? longerMs : ofTimersMs];
+  const outcome = judgeRegression({
+    before,
+    now,
+    growth: { low: Math.min(...ends), high: Math.max(...ends) },
+    allowed,
+  });
+  if (outcome !== 'none') return outcome === 'regression' ? 'slower' : 'unclear';
+  return (before.isEndless ? !now.isEndless : longerMs < -allowed) ? 'faster' : 'same';
 }
 
 /** Chance and load only add to a worst case, so the shortest of several is the truest. */
@@ -97,11 +112,38 @@ function measureWorst({ outages, timings, checks, noCluster, verdict }: RunResul
   };
 }
 
-/** Returns all failed checks of a run if the base has each of them too, and else none. */
-function listInherited({ checks }: RunResult, base: readonly RunResult[]): string[] {
-  const failed = checks.filter(({ verdict }) => verdict === 'fail');
-  const isOld = ({ name }: Check): boolean =>
-    base.every((run) => run.checks.some((one) => one.name === name && one.verdict === 'fail'));
-  const holdsLimit = ({ name }: Check): boolean => name === 'configuration' || hasTag(name, 'objective');
-  return failed.every((check) => isOld(check) && !holdsLimit(check)) ? failed.map(({ name }) => name) : [];
+/** A failed check is old if no more fails within it than in each run of the base. A missed limit is never excused. */
+function compareChecks(
+  change: readonly RunResult[],
+  base: readonly RunResult[],
+): Pick<ComparedFailure, 'inherited' | 'added'> {
+  const compared = change
+    .flatMap(({ checks }) => checks.filter(({ verdict }) => verdict === 'fail'))
+    .map((check) => {
+      const { name } = check;
+      const olds = base.map(({ checks }) => checks.find((one) => one.name === name && one.verdict === 'fail'));
+      const holdsLimit = name === 'configuration' || hasTag(name, 'objective');
+      if (holdsLimit || olds.length === 0 || olds.includes(undefined)) return { name, isOld: false, added: [] };
+      const added = olds.flatMap((old) => (old ? listAddedFailures(old, check) : []));
+      return { name, isOld: added.length === 0, added };
+    });
+  return {
+    inherited: compared.every(({ isOld }) => isOld) ? [...new Set(compared.map(({ name }) => name))] : [],
+    added: [...new Set(compared.flatMap(({ added }) => added))],
+  };
+}
+
+/** Returns why a check that fails on both sides has got worse; nothing if it has not. */
+function listAddedFailures(old: Check, check: Check): string[] {
+  const [before, now] = [{ failures: listFailedParts(old) }, { failures: listFailedParts(check) }];
+  const [was, is] = [measureMiss(old), measureMiss(check)];
+  const growth = { low: is - was, high: is - was };
+  if (judgeRegression({ before, now, growth, allowed: Math.max(was, MISS_BY_CHANCE) }) === 'none') return [];
+  const added = listNewFailures(before, now);
+  return (added.length > 0 ? added : now.failures).map(({ reason }) => reason);
+}
+
+/** The seconds by which a time has missed its limit, or the count that a check has found. */
+function measureMiss({ excessMs, measured }: Check): number {
+  return excessMs === undefined ? Number(measured) || 0 : excessMs / 1000;
 }

@@ -1,50 +1,37 @@
 import { formatBound, formatDuration, plural } from '../../core/units.js';
-import { formatList } from '../../core/words.js';
+import { formatList, sentence } from '../../core/words.js';
+import type { Finding } from '../../scenario/file/configuration-record.js';
 import { nameCheck } from '../../verdict/checks/index.js';
 import type { CheckVerdict, Verdict } from '../../verdict/checks/result.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { formatPlaces } from '../../verdict/report/changed-configuration.js';
-import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import type { Measurement, Row } from '../../verdict/report/document/model.js';
 import type { Screen } from '../../verdict/report/document/terminal.js';
-import { VERDICT_LABELS } from '../../verdict/report/format.js';
 import { renderJUnit, type Case } from '../../verdict/report/junit.js';
 import type { ResultContext } from '../../verdict/report/result/context.js';
-import { copyable } from '../../verdict/report/result/lines.js';
+import { copyable, onScreen } from '../../verdict/report/result/lines.js';
 import { drawResult, formatDrawn, type DrawnResult } from '../../verdict/report/result/result.js';
 import { drawDeltas } from '../campaign/report/delta-rows.js';
 import type { WorstOutage } from './compare.js';
-import type { ChangeResult, JudgedFailure } from './result.js';
+import { describeUnversioned, listSevereRisks, type ChangeResult, type JudgedFailure } from './result.js';
 
-/** A change with the runs of its new side, in the order of its failures. */
+/** A change with the runs of its new side, in the order of its failures. A run may have been removed since. */
 export interface ShownChange {
   change: ChangeResult;
-  runs: readonly { result: RunResult; context: ResultContext }[];
-  /** The same question about another failure. */
-  formatCommand: (scenario: string) => string;
-  /** Of several failures: the page that lists them. */
-  index: string;
+  runs: readonly ({ result: RunResult; context: ResultContext } | undefined)[];
+  /** The path of its page, as the reader would type it. */
+  report: string;
 }
 
-interface Part extends DrawnResult {
+export interface Part extends DrawnResult {
   verdict: Verdict;
   subject: string;
 }
 
 export function formatChange(shown: ShownChange, screen: Screen): string {
-  const parts = drawChange(shown).map((part) => formatPart(part, screen).trimEnd());
   // The verdict of several failures comes last, where it stays in sight.
-  return `${[...parts.slice(1), ...parts.slice(0, 1)].join('\n\n')}\n`;
-}
-
-export function renderChangeMarkdown(shown: ShownChange): string {
-  const render = ({ verdict, subject, headline, measurements, rows }: Part): string =>
-    toMarkdown({
-      verdict: { label: `${VERDICT_LABELS[verdict]} ${subject}`, tone: verdict },
-      headline,
-      blocks: [{ measurements }, { rows }],
-    });
-  return drawChange(shown).map(render).join('\n');
+  const parts = [...drawMisses(shown), drawAnswer(shown)];
+  return `${parts.map((part) => formatPart(part, screen).trimEnd()).join('\n\n')}\n`;
 }
 
 const OUTCOMES: Readonly<Record<Verdict, Case['outcome']>> = {
@@ -55,12 +42,11 @@ const OUTCOMES: Readonly<Record<Verdict, Case['outcome']>> = {
   skipped: 'skipped',
 };
 
-/** A case for each failure. The runs' own checks are left out, since a failed one need not fail the change. */
+/** A case for the verdict, and one for each of several failures. A run's failed check need not fail the change. */
 export function renderChangeJUnit(shown: ShownChange): string {
   const { change } = shown;
-  const parts =
-    change.failures.length > 0 ? change.failures.map((_, index) => drawFailure(shown, index)) : drawChange(shown);
-  const cases = parts.map((part): Case => {
+  const several = hasOneFailure(change) ? [] : change.failures.map((_, index) => drawFailure(shown, index));
+  const cases = [drawAnswer(shown), ...several].map((part): Case => {
     const body = formatPart(part, { width: 80, color: false });
     return { name: part.subject, outcome: OUTCOMES[part.verdict], message: part.headline, body };
   });
@@ -72,33 +58,60 @@ function formatPart(part: Part, screen: Screen): string {
   return formatDrawn({ verdict: part.verdict, scenario: part.subject }, part, screen);
 }
 
-/** The answer first, and then each of several failures that has not passed. */
-function drawChange(shown: ShownChange): Part[] {
-  const { change, index } = shown;
-  const { verdict, against, failures, unrun, isUntouched } = change;
-  const subject = `against ${against}`;
-  if (isUntouched) {
-    const headline = 'Nothing has changed that reaches the cluster, so no failure was run.';
-    return [{ verdict, subject, headline, measurements: [], rows: [] }];
-  }
-  if (failures.length === 1 && unrun.length === 0) return [drawFailure(shown, 0)];
+function hasOneFailure({ failures, unrun }: ChangeResult): boolean {
+  return failures.length === 1 && unrun.length === 0;
+}
+
+/** The verdict on the change, as every form begins. */
+export function drawAnswer(shown: ShownChange): Part {
+  const { change, report } = shown;
+  const { subject, headline, measurements, rows } = hasOneFailure(change) ? drawFailure(shown, 0) : drawSeveral(change);
+  const risks = listSevereRisks(change);
+  const error = change.error && sentence(`The runs ended early: ${change.error}`);
+  return {
+    verdict: change.verdict,
+    subject,
+    headline: [describeRisks(risks), headline, error].filter(Boolean).join(' '),
+    measurements: [...risks.map(measureRisk), ...measurements],
+    rows: [...listChangeRows(change), ...rows, ['Report', onScreen(copyable(report))]],
+  };
+}
+
+/** Each of several failures that has not passed. */
+export function drawMisses(shown: ShownChange): Part[] {
+  const failures = hasOneFailure(shown.change) ? [] : shown.change.failures;
+  return failures.flatMap(({ verdict }, index) => (verdict === 'pass' ? [] : drawFailure(shown, index)));
+}
+
+function describeRisks(risks: readonly Finding[]): string {
+  const titles = [...new Set(risks.flatMap(({ title, isAccepted }) => (isAccepted ? [] : title)))];
+  if (titles.length === 0) return '';
+  const count = titles.length === 1 ? 'a risk' : plural(titles.length, 'risk');
+  return [`The change adds ${count} that you have not accepted`, ...titles].map((text) => `${text}.`).join(' ');
+}
+
+function measureRisk({ rule, at, isAccepted }: Finding): Measurement {
+  const text = `${rule}${isAccepted ? ', accepted' : formatPlaces(at)}`;
+  return { name: 'new risk', verdict: isAccepted ? 'pass' : 'fail', text };
+}
+
+function drawSeveral(change: ChangeResult): Omit<Part, 'verdict'> {
+  const { against, failures } = change;
   const measurements = failures.map((failure): Measurement => {
     const text = describeFigures(failure, against);
     return { name: failure.scenario, verdict: toMark(failure.verdict), text, limit: describeLimit(failure) };
   });
-  const rows: Row[] = [...listChangeRows(shown), ['Report', failures.length > 0 && copyable(index)]];
-  const missed = failures.flatMap((failure, number) =>
-    failure.verdict === 'pass' ? [] : drawFailure(shown, number, true),
-  );
-  return [{ verdict, subject, headline: summarize(change), measurements, rows }, ...missed];
+  return { subject: `against ${against}`, headline: summarize(change), measurements, rows: [] };
 }
 
-function summarize({ failures, unrun, against, whyNoBase }: ChangeResult): string {
+function summarize({ failures, unrun, against, isUntouched }: ChangeResult): string {
+  if (isUntouched) return 'Nothing has changed that reaches the cluster, so no failure was run.';
   const name = (verdicts: readonly Verdict[]): string =>
     formatList(failures.flatMap(({ scenario, verdict }) => (verdicts.includes(verdict) ? scenario : [])));
   const [failed, open] = [name(['fail']), name(['inconclusive', 'skipped', 'error'])];
   const all = plural(failures.length, 'failure');
-  const passed = whyNoBase === undefined ? `None of ${all} is worse than on ${against}.` : `The limits hold in ${all}.`;
+  const isCompared = failures.every(({ before }) => before);
+  const passed = isCompared ? `None of ${all} is worse than on ${against}.` : `The limits hold in ${all}.`;
   const sentences = [
     failed && `The change fails ${failed}.`,
     open && `There is no verdict on ${open}.`,
@@ -107,33 +120,46 @@ function summarize({ failures, unrun, against, whyNoBase }: ChangeResult): strin
   return sentences.filter(Boolean).join(' ') || passed;
 }
 
-/** `isAmongOthers`: the changed lines stand elsewhere. */
-function drawFailure(shown: ShownChange, index: number, isAmongOthers = false): Part {
-  const [failure, run] = [shown.change.failures[index], shown.runs[index]];
-  if (!failure || !run) throw new RangeError(`no failure ${index}`);
-  const { against } = shown.change;
-  const { scenario, verdict, outcome, inherited } = failure;
-  const hasHeading = inherited.length === 0 && (outcome === 'unknown' || run.result.verdict !== 'pass');
-  const own = drawResult(run.result, { ...run.context, lacksHeading: !hasHeading });
+function drawFailure({ change, runs }: ShownChange, index: number): Part {
+  const [failure, run] = [change.failures[index], runs[index]];
+  if (!failure) throw new RangeError(`no failure ${index}`);
+  const { against } = change;
+  const { scenario, verdict, outcome, inherited, added, isCutShort } = failure;
+  const hasHeading = inherited.length + added.length === 0 && (outcome === 'unknown' || run?.result.verdict !== 'pass');
+  const own = run && drawResult(run.result, { ...run.context, report: undefined, lacksHeading: !hasHeading });
   const sentences = [
-    outcome !== 'unknown' && `Writes are ${describeFigures(failure, against)}.`,
+    ...added.slice(0, 1).map((reason) => sentence(`This fails only with the change: ${reason}`)),
+    (outcome !== 'unknown' || !own) && `Writes are ${describeFigures(failure, against)}.`,
     outcome === 'unclear' && 'The machine was too busy to tell whether that is the change.',
     inherited.length > 0 && `It fails ${formatList(inherited.map(nameCheck))}, as it does on ${against}.`,
-    hasHeading && own.headline,
+    hasHeading && own?.headline,
+    isCutShort && `The run on ${against} was not finished.`,
   ];
-  const measurements = [...measureDifference(failure, against), ...own.measurements];
-  const ofBase: Row = ['Base', failure.whyNoBase && `${failure.whyNoBase} So the limits alone decide.`];
-  const rows = [ofBase, ...(isAmongOthers ? [] : listChangeRows(shown)), ...own.rows];
+  const measurements = [...measureDifference(failure, against), ...(own?.measurements ?? [])];
+  const rows: Row[] = [
+    ['New failure', added.length > 1 && added.map((reason) => sentence(reason))],
+    ['Base', failure.whyNoBase && `${failure.whyNoBase} So your limits alone judge the run.`],
+    ...(own?.rows ?? []),
+  ];
   return { verdict, subject: scenario, headline: sentences.filter(Boolean).join(' '), measurements, rows };
 }
 
-function listChangeRows({ change, formatCommand }: ShownChange): Row[] {
-  const { whyNoBase, leftOut, failures } = change;
+function listChangeRows(change: ChangeResult): Row[] {
+  const { against, mergeBase, whyNoBase, unversioned, leftOut, failures, commands, answersFile } = change;
   const measured = failures.map(({ scenario }) => scenario);
   const names = [...new Set(leftOut.map(({ name, at }) => `${name}${formatPlaces(at)}`.trim()))];
+  const open = new Set(listSevereRisks(change).flatMap(({ rule, isAccepted }) => (isAccepted ? [] : rule)));
+  const answers = [...open].map((rule) => `${rule}: <your reason>`).join('\n');
+  const ofBase = [
+    mergeBase && `The commit ${mergeBase.slice(0, 10)}, at which the change left ${against}.`,
+    whyNoBase
+      ? [whyNoBase, 'So your limits alone judge the runs.']
+      : unversioned.length > 0 && `${describeUnversioned(unversioned, against)} So no run was skipped.`,
+  ];
   return [
-    ['Base', whyNoBase && `${whyNoBase}\nSo the limits alone decide.`.split('\n')],
-    ...drawDeltas([{ ...change, name: '', formatMeasuring: formatCommand }], measured),
+    ['Base', ofBase],
+    ...drawDeltas([{ ...change, name: '', formatMeasuring: (scenario) => commands[scenario] ?? '' }], measured),
+    ['To accept', open.size > 0 && [`Add this to ${answersFile}:`, copyable(answers)]],
     ['Not tested', names.length > 0 && `The change of ${formatList(names)}, which the test cluster leaves out.`],
   ];
 }
@@ -142,7 +168,7 @@ function toMark(verdict: Verdict): CheckVerdict {
   return verdict === 'pass' || verdict === 'fail' ? verdict : 'inconclusive';
 }
 
-function formatOutage({ worstMs, isEndless }: WorstOutage): string {
+export function formatOutage({ worstMs, isEndless }: WorstOutage): string {
   return isEndless ? 'until someone acts' : worstMs === 0 ? 'no time' : formatDuration(worstMs);
 }
 

@@ -1,128 +1,148 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
-import { cp } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
-import { execa } from 'execa';
-import { EnvironmentError, UsageError } from '../../core/errors.js';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { UsageError } from '../../core/errors.js';
 import { findProgram, lastOutputLines } from '../../core/programs.js';
 import { shellQuoted } from '../../core/shell.js';
 import { folderUntilExit } from '../../core/temporary-folder.js';
-import type { Base } from './base.js';
+import { INVALID_BASE, openFolder, type Base } from './base.js';
+import { Checkout } from './checkout.js';
+import { askGit, callGit, findCommit } from './git.js';
+import { followLinks, isWithin } from './paths.js';
 
-const INVALID = { code: 'BASE_INVALID' };
-const GIT_TIMEOUT_MS = 300_000;
 /** What the servers of CI give as the commit before a branch's first push. */
 const NO_COMMIT = /^0{40,}$/;
 const OF_ANCESTOR = /(?:[~^]\d*)+$/;
+const FULL_CLONE = 'In GitHub Actions, give actions/checkout `fetch-depth: 0`.';
+/** Git keeps only whether the owner may execute a file. */
+const MODE_OF_GIT = 0o100;
 
-/** Without its optional locks, git does not even refresh the user's index. */
-function callGit(
-  cwd: string,
-  words: readonly string[],
-  { index, input = '' }: { index?: string; input?: string } = {},
-) {
-  const env = { GIT_OPTIONAL_LOCKS: '0', ...(index !== undefined && { GIT_INDEX_FILE: index }) };
-  return execa('git', ['--literal-pathspecs', ...words], { cwd, env, input, reject: false, timeout: GIT_TIMEOUT_MS });
-}
-
-async function askGit(...call: Parameters<typeof callGit>): Promise<string> {
-  const ended = await callGit(...call);
-  if (!ended.failed) return ended.stdout;
-  throw new EnvironmentError(`git ${call[1][0]} has failed: ${lastOutputLines(ended)}`, { code: 'GIT' });
-}
-
-/** Returns the commit that a name stands for; undefined if there is none, or no repository. */
-export async function findRevision(name: string, cwd: string): Promise<string | undefined> {
-  const { failed, stdout } = await callGit(cwd, [
-    'rev-parse',
-    '--verify',
-    '--quiet',
-    '--end-of-options',
-    `${name}^{commit}`,
-  ]);
-  return failed ? undefined : stdout;
-}
-
-/**
- * Puts a revision into a temporary folder, through an index of its own. It takes the whole repository, since the files
- * of a cluster can name others anywhere in it.
- * @throws UsageError `BASE_INVALID`
- */
-export async function checkOutRevision(name: string, given: readonly string[]): Promise<Base> {
-  const paths = given.map((path) => realpathSync(path));
-  const top = await findRepository(name, paths);
-  const commit = await findRevision(name, top);
-  if (commit === undefined) {
-    await requireNoParent(name, top);
-    return { name, paths: [], candidates: [], complete: () => Promise.resolve() };
-  }
-  const folder = await folderUntilExit();
-  const [root, index] = [join(folder, 'base'), join(folder, 'index')];
-  const inside = paths.map((path) => relative(top, path) || '.');
-  const list = async (...words: string[]): Promise<string[]> => (await askGit(top, words)).split('\0').filter(Boolean);
-  const [edited, added, tracked] = await Promise.all([
-    list('diff', '--name-only', '-z', '--no-renames', commit, '--'),
-    list('ls-files', '-z', '--others', '--exclude-standard'),
-    list('ls-tree', '-z', '--name-only', commit, '--', ...inside),
-    askGit(top, ['read-tree', commit], { index }),
-  ]);
-  const checkOut = ['checkout-index', '--force', `--prefix=${root}/`];
-  const known = new Set((await askGit(top, ['ls-files', '-z'], { index })).split('\0'));
-  const changed = [...new Set([...edited, ...added])];
-  await askGit(top, [...checkOut, '-z', '--stdin'], {
-    index,
-    input: changed.filter((one) => known.has(one)).join('\0'),
+/** Finds what `--against` names. `paths` are those of `--config`, and exist. @throws UsageError `BASE_INVALID` */
+export async function findBase(name: string, paths: readonly string[]): Promise<Base> {
+  if (!existsSync(name)) return openRevision(name, paths);
+  if (findCommit(name, '.') === undefined) return openFolder(name, paths);
+  throw new UsageError(`--against: ${name} is both a git revision and a path`, {
+    ...INVALID_BASE,
+    hint: `Write ./${name} for the path, or ${name}~0 for the revision.`,
   });
+}
+
+async function openRevision(name: string, given: readonly string[]): Promise<Base> {
+  const top = findRepository(name, given);
+  const tip = findCommit(name, top);
+  if (tip === undefined) {
+    requireNoParent(name, top);
+    return { name, paths: [], places: [], modeMask: MODE_OF_GIT };
+  }
+  const commit = findMergeBase(name, tip, top);
+  const checkout = new Checkout(await folderUntilExit(), top, commit);
+  const { root } = checkout;
+  const pairs = given.map((path) => ({ now: resolve(path), before: join(root, locateInRepository(path, top)) }));
+  for (const { before } of pairs) checkout.fetch(before, 'probe');
+  const isOutside = (path: string): boolean =>
+    !isWithin(path, top) || checkout.missingSubmodules.some((folder) => isWithin(path, folder));
   return {
     name,
     root,
-    paths: inside.flatMap((path) => (path === '.' || tracked.includes(path) ? join(root, path) : [])),
-    candidates: changed.map((path) => ({ before: join(root, path), now: join(top, path) })),
-    complete: async () => {
-      await askGit(top, [...checkOut, '--all'], { index });
-      // A file that git ignores, such as one with passwords, belongs to both sides.
-      const ignored = await list('ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--directory');
-      for (const path of ignored.filter((one) => !one.endsWith('/') && existsSync(dirname(join(root, one)))))
-        await cp(join(top, path), join(root, path), { force: false, verbatimSymlinks: true });
+    paths: pairs.flatMap(({ before }) => (existsSync(before) ? before : [])),
+    places: [{ now: top, before: root }, ...pairs, { now: sep, before: sep }],
+    modeMask: MODE_OF_GIT,
+    ...(commit !== tip && { mergeBase: commit }),
+    fetch: (path, access) => checkout.fetch(path, access),
+    listUntracked: (paths) => {
+      const outside = paths.filter((path) => isOutside(followLinks(path)));
+      return [...outside, ...listIgnored(paths.filter((path) => !outside.includes(path)))];
     },
   };
 }
 
-async function findRepository(name: string, paths: readonly string[]): Promise<string> {
+/** Follows the links that lead into the repository, but none of its own: the base may have other ones. */
+function locateInRepository(path: string, top: string): string {
+  const [absolute, parent] = [resolve(path), dirname(resolve(path))];
+  const isParentInside = parent !== absolute && isWithin(realpathSync(parent), top);
+  return isParentInside
+    ? join(locateInRepository(parent, top), basename(absolute))
+    : relative(top, realpathSync(absolute));
+}
+
+/** Git is asked in each file's own folder, since that may be in a submodule, or behind a link. */
+function listIgnored(paths: readonly string[]): string[] {
+  const listForms = (path: string): string[] => [join(followLinks(dirname(path)), basename(path)), followLinks(path)];
+  const ignored = new Set<string>();
+  for (const [folder, files] of Map.groupBy(new Set(paths.flatMap(listForms)), dirname)) {
+    // It ends with 1 if it ignores none. `./` keeps a name that begins with a colon from being read as magic.
+    const names = files.map((file) => `./${basename(file)}`);
+    const { stdout } = callGit(folder, ['check-ignore', '-z', '--stdin'], { paths: names });
+    for (const name of stdout.split('\0').filter(Boolean)) ignored.add(join(folder, name));
+  }
+  return paths.filter((path) => listForms(path).some((form) => ignored.has(form)));
+}
+
+function findRepository(name: string, paths: readonly string[]): string {
   const expected = `expected --against with a folder or a git revision, got ${name}`;
   if (!findProgram('git'))
-    throw new UsageError(`${expected}: there is no such folder, and git is not installed`, INVALID);
+    throw new UsageError(`${expected}: there is no such folder, and git is not installed`, INVALID_BASE);
   const tops = new Set<string>();
-  for (const path of paths) {
-    const ended = await callGit(statSync(path).isDirectory() ? path : dirname(path), ['rev-parse', '--show-toplevel']);
+  for (const path of paths.map((one) => realpathSync(one))) {
+    const ended = callGit(statSync(path).isDirectory() ? path : dirname(path), ['rev-parse', '--show-toplevel']);
     if (ended.failed)
-      throw new UsageError(`${expected}: there is no such folder, and git says: ${lastOutputLines(ended)}`, INVALID);
-    tops.add(realpathSync(ended.stdout));
+      throw new UsageError(
+        `${expected}: there is no such folder, and git says: ${lastOutputLines(ended)}`,
+        INVALID_BASE,
+      );
+    tops.add(leaveSubmodules(realpathSync(ended.stdout)));
   }
   const [top = '', other] = tops;
   if (other === undefined) return top;
-  throw new UsageError(`expected the files of --config in one repository, got ${top} and ${other}`, INVALID);
+  throw new UsageError(`expected the files of --config in one repository, got ${top} and ${other}`, INVALID_BASE);
+}
+
+/** A revision is one of the repository in which the command runs, and that says which commit a submodule has. */
+function leaveSubmodules(top: string): string {
+  const outer = isWithin(process.cwd(), top) ? '' : askGit(top, ['rev-parse', '--show-superproject-working-tree']);
+  return outer === '' ? top : leaveSubmodules(realpathSync(outer));
+}
+
+/** What the revision has gained since the branch left it is no part of the change. */
+function findMergeBase(name: string, tip: string, top: string): string {
+  const { failed, stdout } = callGit(top, ['merge-base', tip, 'HEAD']);
+  if (!failed) return stdout;
+  // A shallow clone hides the parents of HEAD from merge-base, but the commit still names them.
+  const [header = ''] = callGit(top, ['cat-file', 'commit', 'HEAD']).stdout.split('\n\n');
+  if (header.split('\n').includes(`parent ${tip}`)) return tip;
+  const isCut = isShallow(top);
+  const where = isCut ? ' in this shallow clone' : '';
+  throw new UsageError(`expected --against with a revision that shares a commit with HEAD${where}, got ${name}`, {
+    ...INVALID_BASE,
+    hint: isCut
+      ? `Fetch the history first: \`git fetch --unshallow\`. ${FULL_CLONE}`
+      : 'To compare with other files, put them into a folder, and give that to --against.',
+  });
+}
+
+function isShallow(top: string): boolean {
+  return askGit(top, ['rev-parse', '--is-shallow-repository']) === 'true';
 }
 
 /** Only a first commit has no base. Any other unknown name is a slip or was not fetched, and must not pass unseen. */
-async function requireNoParent(name: string, top: string): Promise<void> {
+function requireNoParent(name: string, top: string): void {
   if (NO_COMMIT.test(name)) return;
-  const isShallow = (await askGit(top, ['rev-parse', '--is-shallow-repository'])) === 'true';
+  const isCut = isShallow(top);
   const start = name.replace(OF_ANCESTOR, '');
-  const hasStart = start !== name && (await findRevision(start, top)) !== undefined;
-  if (hasStart && !isShallow && (await findRevision(`${start}~1`, top)) === undefined) return;
-  const remotes = (await askGit(top, ['remote'])).split('\n').filter(Boolean);
+  const hasStart = start !== name && findCommit(start, top) !== undefined;
+  if (hasStart && !isCut && findCommit(`${start}~1`, top) === undefined) return;
+  const remotes = askGit(top, ['remote']).split('\n').filter(Boolean);
   const remote = remotes.find((one) => start.startsWith(`${one}/`));
-  const depth = isShallow ? ' --depth=1' : '';
+  const depth = isCut ? ' --unshallow' : '';
   const [from, what] =
     remote === undefined
       ? [remotes[0] ?? 'origin', /^[\da-f]{40,}$/.test(start) ? start : `${start}:${start}`]
       : [remote, `${start.slice(remote.length + 1)}:refs/remotes/${start}`];
   const fetch = hasStart ? 'git fetch --unshallow' : `git fetch${depth} ${shellQuoted(from)} ${shellQuoted(what)}`;
-  const lacks = isShallow ? 'which this shallow clone lacks' : 'which is neither';
+  const lacks = isCut ? 'which this shallow clone lacks' : 'which is neither';
   throw new UsageError(`expected --against with a folder or a git revision, got ${name}, ${lacks}`, {
-    ...INVALID,
-    hint: isShallow
-      ? `Fetch it first: \`${fetch}\`. In GitHub Actions, give actions/checkout \`fetch-depth: 0\`.`
+    ...INVALID_BASE,
+    hint: isCut
+      ? `Fetch it first: \`${fetch}\`. ${FULL_CLONE}`
       : remote && `Check the name, or fetch it first: \`${fetch}\`.`,
   });
 }

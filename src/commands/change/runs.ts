@@ -1,72 +1,33 @@
-import { join, resolve } from 'node:path';
-import { firstLine, UsageError } from '../../core/errors.js';
-import { sentence } from '../../core/words.js';
+import { join, relative, resolve } from 'node:path';
+import { mapTexts } from '../../core/secrets/map-texts.js';
 import type { Job, JobOutcome } from '../../run/jobs/job.js';
-import { prepareJob, type FileJob, type JobChoices } from '../../run/jobs/prepare.js';
+import type { FileJob } from '../../run/jobs/prepare.js';
 import type { MaxRegression } from '../campaign/regression.js';
-import { resolveChoices } from '../request/choices.js';
-import type { StackOptions } from '../request/parts.js';
-import { showInBase, type Base, type FilePair } from './base.js';
+import { showInBase } from './base.js';
 import { compareRuns, pickRun, type ComparedFailure } from './compare.js';
-import { isWithin } from './edits.js';
-import { findChangeDelta, NO_DELTA, type ChangeDelta, type JudgedFailure } from './result.js';
-
-/** One failure on both sides. */
-interface Pair {
-  now: FileJob;
-  /** Or else why the base cannot run it. */
-  before: FileJob | string | undefined;
-}
+import type { ChangePlan, Pair } from './plan.js';
+import type { ChangeResult, JudgedFailure } from './result.js';
 
 /** The jobs of both sides of a change, and their runs so far. */
 export class ChangeRuns {
   private readonly outcomes = new Map<Job, JobOutcome[]>();
+  private readonly pairs: readonly Pair[];
 
-  private constructor(
-    private readonly base: Base,
-    private readonly pairs: readonly Pair[],
-    readonly delta: ChangeDelta,
-    /** Why the base has no runs at all. */
-    readonly whyNoBase?: string,
-  ) {}
-
-  /** Gives the base the same scenarios and seeds as the change. A base that cannot be read is no error. */
-  static async prepare(
-    base: Base,
-    now: { choices: JobChoices; jobs: readonly FileJob[] },
-    options: StackOptions,
-    edited: readonly FilePair[],
-  ): Promise<ChangeRuns> {
-    const alone = (why: string): ChangeRuns =>
-      new ChangeRuns(
-        base,
-        now.jobs.map((job) => ({ now: job, before: undefined })),
-        NO_DELTA,
-        why,
-      );
-    const { config: paths = [] } = options;
-    if (base.paths.length === 0) return alone(`${base.name} does not have ${paths.join(', ')}.`);
-    await base.complete();
-    const explain = (error: unknown): string => {
-      if (!(error instanceof UsageError)) throw error;
-      return sentence(`The files of ${base.name} are not valid: ${showInBase(base, firstLine(error.message))}`);
+  /** `directory` is that of the change's result, to which each run links. */
+  constructor(
+    private readonly plan: ChangePlan,
+    private readonly most: MaxRegression,
+    directory: string,
+  ) {
+    const { against, command } = plan.facts;
+    const markSide = (job: FileJob, isBase: boolean): FileJob => {
+      const change = relative(join(job.out, job.scenario.name, 'latest'), directory);
+      return { ...job, scenario: { ...job.scenario, sideOf: { change, against, isBase, command } } };
     };
-    const choices = await resolveChoices({ ...options, config: base.paths }).catch(explain);
-    if (typeof choices === 'string') return alone(choices);
-    const out = join(now.choices.out, 'base');
-    const pairs: Pair[] = [];
-    for (const job of now.jobs)
-      pairs.push({ now: job, before: await prepareJob(job.file, { ...choices, out, seed: job.seed }).catch(explain) });
-    const first = pairs.find(({ before }) => typeof before === 'object');
-    const [why = ''] = pairs.flatMap(({ before }) => (typeof before === 'string' ? before : []));
-    if (!first || typeof first.before !== 'object') return alone(why);
-    const describe = async ({ recordConfiguration }: Partial<JobChoices>, { scenario }: FileJob) => ({
-      configuration: await recordConfiguration?.(scenario),
-      stack: scenario.stack,
-    });
-    const sides = [await describe(choices, first.before), await describe(now.choices, first.now)] as const;
-    const own = edited.filter((pair) => isWithin(pair.now, paths));
-    return new ChangeRuns(base, pairs, findChangeDelta(base, sides, own));
+    this.pairs = plan.pairs.map(({ now, before }) => ({
+      now: markSide(now, false),
+      before: typeof before === 'object' ? markSide(this.nameFiles(before), true) : before,
+    }));
   }
 
   /** The two sides of a failure follow each other, so that they meet the same machine. */
@@ -74,59 +35,62 @@ export class ChangeRuns {
     return pairs.flatMap(({ now, before }) => (typeof before === 'object' ? [now, before] : [now]));
   }
 
-  nameJob(job: Job): string {
-    const { name } = job.scenario;
-    return this.pairs.some(({ before }) => before === job) ? `${name} on ${this.base.name}` : name;
+  nameJob({ scenario: { name, sideOf } }: Job): string {
+    return sideOf?.isBase ? `${name} on ${sideOf.against}` : name;
   }
 
   add(job: Job, outcome: JobOutcome): void {
     this.outcomes.set(job, [...this.listRuns(job), outcome]);
   }
 
-  listRepeats(most: MaxRegression): { jobs: FileJob[]; isMachineBusy: boolean } {
-    const jobs = this.listJobs(this.pairs.filter((pair) => this.compare(pair, most)?.needsRepeat));
+  listRepeats(): { jobs: FileJob[]; isMachineBusy: boolean } {
+    const jobs = this.listJobs(this.pairs.filter((pair) => this.compare(pair)?.needsRepeat));
     const runs = jobs.flatMap((job) => this.listRuns(job));
     return { jobs, isMachineBusy: runs.some(({ result }) => result.timings.isMachineBusy) };
   }
 
-  /** `counted` has the change's run of each failure. A failure whose base has not had its turn is among `unrun`. */
-  judge(most: MaxRegression): { failures: JudgedFailure[]; counted: JobOutcome[]; unrun: string[] } {
-    const [failures, counted, unrun]: [JudgedFailure[], JobOutcome[], string[]] = [[], [], []];
+  /** A failure does not pass before its base has had its turn. */
+  judge(): Pick<ChangeResult, 'failures' | 'unrun'> {
+    const [failures, unrun]: [JudgedFailure[], string[]] = [[], []];
+    const { base } = this.plan;
     for (const pair of this.pairs) {
-      const [compared, run, ofBase] = [
-        this.compare(pair, most),
-        ...[pair.now, pair.before].map((job) => pickRun(this.listRuns(job))),
-      ];
-      const isCutShort = typeof pair.before === 'object' && (!ofBase || ofBase.result.interrupted);
-      if (!compared || !run || (isCutShort && compared.verdict === 'pass')) {
+      const compared = this.compare(pair);
+      const [run, ofBase] = [pair.now, pair.before].map((job) => pickRun(this.listRuns(job)));
+      if (!compared || !run) {
         unrun.push(pair.now.scenario.name);
         continue;
       }
       const { needsRepeat: _needsRepeat, ...failure } = compared;
+      const isCutShort = typeof pair.before === 'object' && (!ofBase || ofBase.result.interrupted === true);
       const unmeasured =
-        ofBase && !compared.before
-          ? `The run on ${this.base.name} has no figure. ${ofBase.result.headline}`
-          : undefined;
-      const whyNoBase = typeof pair.before === 'string' ? pair.before : unmeasured && showInBase(this.base, unmeasured);
+        ofBase && !compared.before && `The run on ${base.name} has no figure. ${ofBase.result.headline}`;
       failures.push({
         ...failure,
-        whyNoBase,
+        ...(isCutShort && { isCutShort, verdict: failure.verdict === 'pass' ? 'inconclusive' : failure.verdict }),
+        whyNoBase: typeof pair.before === 'string' ? pair.before : (!isCutShort && unmeasured) || undefined,
         run: resolve(run.directory),
         runOfBase: ofBase && resolve(ofBase.directory),
       });
-      counted.push(run);
     }
-    return { failures, counted, unrun };
+    return { failures, unrun };
+  }
+
+  /** The folder of a revision is gone when its run's report is read. */
+  private nameFiles(job: FileJob): FileJob {
+    const { filesSay, userOptions, stack } = job.scenario;
+    const show = <Data>(data: Data): Data => mapTexts(data, (_path, text) => showInBase(this.plan.base, text));
+    const shown = { ...stack, ...show({ file: stack.file, places: stack.places, changes: stack.changes }) };
+    return { ...job, scenario: { ...job.scenario, ...show({ filesSay, userOptions }), stack: shown } };
   }
 
   private listRuns(job: Job | string | undefined): JobOutcome[] {
     return (typeof job === 'object' && this.outcomes.get(job)) || [];
   }
 
-  private compare({ now, before }: Pair, most: MaxRegression): ComparedFailure | undefined {
+  private compare({ now, before }: Pair): ComparedFailure | undefined {
     const [ofBase = [], [first, ...others] = []] = [before, now].map((job) =>
       this.listRuns(job).map(({ result }) => result),
     );
-    return first && compareRuns(ofBase, [first, ...others], most);
+    return first && compareRuns(ofBase, [first, ...others], this.most, this.plan.canInherit);
   }
 }

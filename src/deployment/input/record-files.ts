@@ -44,6 +44,17 @@ export function recordFiles({ imported, stackFile }: Partial<Input>, published: 
   return [...new Map(files.map((file) => [JSON.stringify(file), file])).values()];
 }
 
+/** Records a file that no program is started with, such as a proxy's unit. It keeps only keywords and quantities. */
+export function recordOtherFile(file: SourceFile): RecordedFile {
+  const { lines, ...named } = readFile('stack', file);
+  return { ...named, lines: lines.map((line) => recordLine(line, new Set())) };
+}
+
+/** Returns the lines that would be recorded of a file, with all their words and without their places. Never store them. */
+export function listWrittenLines(file: SourceFile): string[][] {
+  return readFile('', file).lines.map(({ name = '', text }) => [name, text]);
+}
+
 type WrittenFile = Omit<RecordedFile, 'lines'> & { lines: readonly Written[] };
 
 function readLaunch({ program, files, env, args = [] }: Launch): WrittenFile[] {

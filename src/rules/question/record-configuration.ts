@@ -39,7 +39,7 @@ function isFinding({ about, isGuess, severity, assumption }: Warning, { userOpti
 }
 
 function recordFinding(warning: Warning, question: Question): Finding {
-  const { about, of, title, text, accepted } = warning;
+  const { about, of, title, text, severity, accepted } = warning;
   const scenario = findMeasuringScenario(warning, question);
   return {
     rule: about,
@@ -48,6 +48,7 @@ function recordFinding(warning: Warning, question: Question): Finding {
     text: sentence(text),
     at: listBlamedLines(warning, question),
     ...(scenario === undefined ? { audit: formatAuditCommand(question.scenario) } : { scenario }),
-    ...(accepted !== undefined && { isAccepted: true }),
+    isSevere: severity === 'data-loss' || severity === 'no-failover',
+    ...(accepted !== undefined && { isAccepted: true, reason: accepted }),
   };
 }

@@ -12,7 +12,7 @@ const LEVELS = 3;
 
 /** Every campaign in a folder, which may be a campaign's own. */
 export async function findCampaigns(folder: string): Promise<(FoundCampaign | UnreadableRun)[]> {
-  const directories = await listCampaignDirectories(folder, LEVELS);
+  const directories = await listDirectoriesWith('campaign.json', folder);
   const found: (FoundCampaign | UnreadableRun)[] = [];
   for (const [index, path] of directories.entries()) {
     try {
@@ -27,18 +27,18 @@ export async function findCampaigns(folder: string): Promise<(FoundCampaign | Un
   return found;
 }
 
-function describeError(error: unknown): string {
+export function describeError(error: unknown): string {
   const [issue] = error instanceof z.ZodError ? error.issues : [];
   return issue ? `${issue.path.join('.')}: ${issue.message}` : messageOf(error);
 }
 
 /** In order of their names, which begin with the time. Links are skipped, and so is `latest` where it is a copy. */
-async function listCampaignDirectories(folder: string, levels: number): Promise<string[]> {
-  if (existsSync(join(folder, 'campaign.json'))) return [folder];
+export async function listDirectoriesWith(file: string, folder: string, levels = LEVELS): Promise<string[]> {
+  if (existsSync(join(folder, file))) return [folder];
   if (levels === 0) return [];
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
   const names = entries.flatMap((entry) => (entry.isDirectory() && entry.name !== 'latest' ? entry.name : []));
-  const below = names.sort().map((name) => listCampaignDirectories(join(folder, name), levels - 1));
+  const below = names.sort().map((name) => listDirectoriesWith(file, join(folder, name), levels - 1));
   return (await Promise.all(below)).flat();
 }
 

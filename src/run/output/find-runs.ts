@@ -10,12 +10,13 @@ import type { LoadedScenario } from '../../scenario/file/load.js';
 import { profileName } from '../../cluster/topology/profile.js';
 import { directoryName } from './directory.js';
 import { findCampaigns, holdsCampaign } from './find-campaigns.js';
+import { findChanges } from './find-changes.js';
 
 /** Depth of `DIR/<scenario>/<run>/`. Campaigns and other folders that are not single runs lie deeper. */
 const LEVELS = 2;
 
 /**
- * Returns the campaigns and the run directories in some folders, up to two levels below each. Paths are relative to
+ * Returns the campaigns, the changes and the run directories in some folders, up to two levels below each. Paths are relative to
  * `from`. Of several folders, some may have no run, such as the part of a suite whose machine failed; the index says
  * so.
  * @throws UsageError RUN_DIRECTORY_INVALID if no folder has a run, or a folder does not exist.
@@ -24,8 +25,9 @@ export async function findRuns(folders: readonly string[], from: string): Promis
   const found: Found[] = [];
   for (const folder of folders) {
     if (!existsSync(folder)) throw noRuns(folder, 'no such folder');
-    const campaigns = (await findCampaigns(folder)).map((one) => ({ ...one, path: pathFrom(from, one.path) }));
-    const runs = [...(await runsBelow(folder, from)).map(markRetracted), ...campaigns];
+    const stored = [...(await findCampaigns(folder)), ...(await findChanges(folder))];
+    const ofCommands = stored.map((one) => ({ ...one, path: pathFrom(from, one.path) }));
+    const runs = [...(await runsBelow(folder, from)).map(markRetracted), ...ofCommands];
     found.push(...(runs.length > 0 ? runs : [{ path: pathFrom(from, folder), why: NO_RUN }]));
   }
   if (found.every((one) => 'why' in one && one.why === NO_RUN)) throw noRuns(folders.join(' '), NO_RUN);

@@ -36,7 +36,11 @@ const findingSchema = z.object({
   scenario: z.string().optional(),
   /** Without such a scenario: the command that audits this configuration. */
   audit: z.string().optional(),
+  /** It risks lost writes, a second primary or no failover. Absent in the campaigns of earlier releases. */
+  isSevere: z.boolean().optional(),
   isAccepted: z.literal(true).optional(),
+  /** The user's reason for accepting it. */
+  reason: z.string().optional(),
 });
 
 export const configurationRecordSchema = z.object({

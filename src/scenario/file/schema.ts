@@ -21,6 +21,7 @@ import { builtInShape } from './built-in-schema.js';
 import { filesSaySchema } from './files-say.js';
 import { acceptanceSchema } from './acceptance-schema.js';
 import { SCOPE, toSafeNames } from '../../core/node-names.js';
+import { sideOfChangeSchema } from './side-of-change.js';
 
 /** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */
 
@@ -161,6 +162,10 @@ const plainSchema = z.strictObject({
     .optional()
     .meta({ readOnly: true })
     .describe('What `--config`, `--set`, `--rto` and `--rpo` said. The two limits hold in addition to `expect`.'),
+  sideOf: sideOfChangeSchema
+    .optional()
+    .meta({ readOnly: true })
+    .describe('The change of which this run is one side: written by `run --against`.'),
   steady: durationOr('2500ms', 'Undisturbed load before the first fault.'),
   after: durationOr('1s', 'Undisturbed load after the cluster has recovered.'),
   failoverTimeout: duration('How long `until-failover` waits; 3min by default.').optional(),

@@ -17,6 +17,13 @@ export interface Doubt {
   evidence?: number[];
 }
 
+/** One thing that has failed within a check. */
+export interface FailedPart {
+  /** The same in every run in which the same thing fails. */
+  key: string;
+  reason: string;
+}
+
 export interface Check {
   name: string;
   verdict: CheckVerdict;
@@ -38,6 +45,8 @@ export interface Check {
   doubts?: Doubt[];
   /** For a check that is about several kinds of harm: those that have failed it. */
   harms?: HarmKind[];
+  /** For a failed check whose `reason` has only the first of its failures: each of them. */
+  failures?: FailedPart[];
   /** It is inconclusive, but its doubt can turn no result, so the verdict of the run does not depend on it. */
   isNote?: true;
   /** It would be a fail, but this known hazard explains it, and the scenario has `knownHazards: pass`. */

@@ -39,6 +39,7 @@ import type {
 } from '../measure/results.js';
 import type { Verdict, Check } from '../checks/result.js';
 import type { BrokenPart } from './broken-part.js';
+import type { SideOfChange } from '../../scenario/file/side-of-change.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -136,6 +137,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   stackFile?: string;
   /** What `--config`, `--set`, `--rto` and `--rpo` said. */
   userOptions?: UserOptions;
+  /** Absent unless the run is one side of a change. */
+  sideOf?: SideOfChange;
   /** The options of `run` for a compose project that is not ours. Absent without one. */
   projectOptions?: string;
   /** Where the DCS's leader and the virtual IP were before the fault, if the scenario has a `placement`. */

@@ -159,6 +159,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(restart && { restart }),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
     ...(scenario.stack.clusterName !== undefined && { scope: scenario.stack.clusterName }),
+    ...(scenario.sideOf && { sideOf: scenario.sideOf }),
     ...(scenario.userOptions && { userOptions: scenario.userOptions }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.project &&

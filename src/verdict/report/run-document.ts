@@ -44,6 +44,7 @@ import { hasOnlyCause } from '../explain/heading/heading.js';
 import { FULL_ROOM } from './result/room.js';
 import { formatTestError } from './test-errors.js';
 import { waySection } from './way.js';
+import type { SideOfChange } from '../../scenario/file/side-of-change.js';
 
 export interface RunDocumentOptions extends Pick<ResultContext, 'reproduce' | 'retry'> {
   /** Files next to the page that it may link to: `run.json`, `logs/patroni1.log`. None by default. */
@@ -93,7 +94,7 @@ export function describeRun(
   events: readonly HistoryEvent[],
   { beside = [], parent, ...context }: RunDocumentOptions = {},
 ): RunDocument {
-  const { reproduce } = context;
+  const reproduce = judged.sideOf?.command ?? context.reproduce;
   const isMeasured = wasMeasured(judged, events);
   const { headline, measurements, rows } = drawResult(
     isFoundBug(judged) ? omitFixes(judged) : judged,
@@ -117,6 +118,7 @@ export function describeRun(
     ],
     headline,
     notes: [
+      judged.sideOf && drawSide(judged.sideOf),
       (result.testErrors ?? []).map((error) => ({ code: formatTestError(error) })),
       [{ measurements }, { rows }],
       isMeasured && onPage(TO_CHECKS),
@@ -128,6 +130,13 @@ export function describeRun(
       ...listSections(run),
     ],
   };
+}
+
+function drawSide({ change, against, isBase }: SideOfChange): Span {
+  const files = isBase ? `the files of ${against}` : 'the changed files';
+  const link = { text: 'See the verdict on the change.', href: `${change}/report.html` };
+  const text = `This run had ${files}. It is only one side of a comparison, and its verdict is not that of the change. `;
+  return { text: [text, link], style: 'callout', tone: 'inconclusive' };
 }
 
 /** A bug that was planted needs no fix. */

@@ -63,12 +63,16 @@ export function drawDeltas(deltas: readonly NamedDelta[], measured: readonly str
 }
 
 /** The user's own words stay as they are, so no `label` formats them. */
-function describeChanges({ changed, name, ifUnchanged }: NamedDelta, isOnly: boolean): string[] {
+function describeChanges({ changed, name, ifUnchanged }: NamedDelta, isOnly: boolean): Block[] {
   if (changed.length === 0 && isOnly && ifUnchanged !== undefined) return [ifUnchanged];
   const shown = changed.slice(0, changed.length > MOST_CHANGES + 1 ? MOST_CHANGES : undefined);
   const more = changed.length - shown.length;
-  const texts = [...shown.map(formatConfigurationChange), ...(more > 0 ? [`The report has ${more} more.`] : [])];
-  return texts.map((text) => (name === '' ? text : `${name}: ${text}`));
+  const lead = name && `${name}: `;
+  const rest = [
+    onScreen(`${lead}The report has ${more} more.`),
+    inReport({ text: `${lead}${more} more are below.`, anchor: 'changes' }),
+  ];
+  return [...shown.map((one) => lead + formatConfigurationChange(one)), more > 0 && rest];
 }
 
 function drawRisk(
@@ -76,10 +80,11 @@ function drawRisk(
   { name, formatMeasuring, removedRisks }: NamedDelta,
   measured: readonly string[],
 ): Block {
-  const { title, text, at, rule, scenario, audit, isAccepted } = risk;
-  const accepted = isAccepted ? ' You have accepted it.' : '';
+  const { title, text, at, rule, scenario, audit, isAccepted, reason } = risk;
+  const accepted = isAccepted && reason === undefined ? ' You have accepted it.' : '';
   const [, summary] = label('', `${name && `${name}: `}${title}: \`${rule}\`${formatPlaces(at)}.${accepted}`);
-  const description = [summary, !removedRisks.includes(risk) && inReport(label('', text)[1])];
+  const answer = reason !== undefined && `You have accepted it: ${reason}`;
+  const description = [summary, !removedRisks.includes(risk) && [inReport(label('', text)[1]), answer]];
   if (scenario === undefined) return [description, audit !== undefined && suggest('Check it:', audit)];
   if (measured.includes(scenario)) return [description, `The runs of ${scenario} have tested it.`];
   return [description, suggest('Measure it:', formatMeasuring(scenario))];
@@ -95,10 +100,14 @@ function formatOther(campaign: CampaignResult, scenario: string): string {
   return formatCampaign({ ...campaign, userOptions }, scenario);
 }
 
-/** Each change with all of its lines. */
 export function tabulateChanges(campaigns: readonly CampaignResult[]): Section {
-  const cells = listDeltas(campaigns).flatMap(({ name, changed }) =>
+  return fold(tabulateDeltas(listDeltas(campaigns)));
+}
+
+/** Each change with all of its lines. */
+export function tabulateDeltas(deltas: readonly Pick<NamedDelta, 'name' | 'changed'>[]): Section {
+  const cells = deltas.flatMap(({ name, changed }) =>
     changed.map((one) => [name !== '' && name, formatConfigurationChange({ ...one, at: [] }), one.at.join(', ')]),
   );
-  return fold({ id: 'changes', title: 'All changed lines', blocks: { columns: ['with', 'change', 'lines'], cells } });
+  return { id: 'changes', title: 'All changed lines', blocks: { columns: ['with', 'change', 'lines'], cells } };
 }

@@ -1,4 +1,4 @@
-import { describeStep } from '../../../history/step-stage.js';
+import { describeStep, type StepStage } from '../../../history/step-stage.js';
 import { actionSteps, singleSteps } from '../../../scenario/file/steps.js';
 import { HARMS } from '../../hazards/harms.js';
 import { defineCheck, fail, inconclusive, pass } from '../check.js';
@@ -31,12 +31,14 @@ export const steps = defineCheck({
     const missed = facts.steps.filter((stage) => stage.missed !== undefined);
     const [first] = missed;
     if (first) {
-      const number = (singles[first.step]?.index ?? 0) + 1;
-      const reason = `step ${number}, ${describeStep(first)}: expected ${first.missed}, got ${first.outcome}`;
+      const describeMiss = (stage: StepStage): string =>
+        `step ${(singles[stage.step]?.index ?? 0) + 1}, ${describeStep(stage)}: expected ${stage.missed}, got ${stage.outcome}`;
+      const failures = missed.map((stage) => ({ key: `${stage.step} ${stage.stage}`, reason: describeMiss(stage) }));
       const harms = HARMS.filter((kind) => missed.some(({ problem }) => problem?.kind === kind));
       const beganMs = facts.steps.find(({ action }) => action === first.action)?.t ?? first.t;
       const delay = delayOfAbsence([{ fromMs: beganMs, toMs: first.t }]);
-      return { ...fail(EXPECTED, plural(missed.length, 'other outcome'), reason, firstIds(missed)), harms, delay };
+      const finding = fail(EXPECTED, plural(missed.length, 'other outcome'), describeMiss(first), firstIds(missed));
+      return { ...finding, failures, harms, delay };
     }
     const ended = facts.steps.filter(({ stage }) => stage === 'ended');
     const untried = ended.find(({ problem }) => problem?.kind === 'not-tried');

@@ -16,6 +16,7 @@ import { describeEarlier, describeSpan, headlineOf, isPassAssumed, surroundings,
 import { formatLength } from '../lower-bounds.js';
 import { CHART_STYLE, drawChart, type Comparison } from './chart.js';
 import { CALCULATED } from '../../explain/load-outages.js';
+import { tabulateChanges } from './changes.js';
 
 /** The tables of all groups have the same columns. */
 const STYLE = `${TREND_STYLE}${CHART_STYLE}h2 .soft{font-weight:400;font-size:14px;margin-left:4px}#surroundings th,#campaigns :is(th,a){white-space:nowrap}
@@ -53,7 +54,7 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}, top
   const scopes = new Set(results.flatMap(({ scope }) => (scope === undefined ? [] : `a copy of ${scope}`)));
   const name = isAcceptanceTest(results) ? `Patroni acceptance test, ${plural(rows.length, 'run')}` : '';
   return {
-    title: `${badge.label} ${name || (rows.length === 0 && series.length > 0 ? 'campaigns' : plural(rows.length, 'run'))}`,
+    title: `${badge.label} ${name || nameContents(index)}`,
     verdict: badge,
     subject: [
       name && [strong(name), ' '],
@@ -61,6 +62,7 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}, top
     ],
     headline: [headlineOf(index), !top && describeFirstMiss(index)].filter(Boolean).join(' '),
     blocks: [
+      tabulateChanges(index.changes),
       top ? top.aboveChart : rows.length > 0 && { cards: cards(index) },
       (top ?? name) !== '' && {
         id: 'overview',
@@ -81,6 +83,11 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}, top
     ],
     style: STYLE,
   };
+}
+
+function nameContents({ rows, series, changes }: RunIndex): string {
+  if (rows.length > 0 || series.length + changes.length === 0) return plural(rows.length, 'run');
+  return series.length > 0 ? 'campaigns' : plural(changes.length, 'change');
 }
 
 /** A heading is quoted alone, so it names the gravest miss, with its limit. */

@@ -3,9 +3,10 @@ import type { RunResult } from '../../explain/run-result.js';
 import { listSeries, type FoundCampaign, type Series } from '../trend/series.js';
 import type { Verdict } from '../../checks/result.js';
 import { foldVerdicts, WORST_FIRST } from '../../checks/fold.js';
+import { isSideOf, listCountedChanges, type FoundChange } from './changes.js';
 
 /** What a folder of runs contains. */
-export type Found = FoundRun | UnreadableRun | FoundCampaign;
+export type Found = FoundRun | UnreadableRun | FoundCampaign | FoundChange;
 
 export interface FoundRun {
   /** The run directory, relative to the index: `leader-kill/20260101T120000Z-42`. */
@@ -48,6 +49,7 @@ export interface RunIndex {
   /** Unreadable campaigns that would not count anyway. */
   gaps: UnreadableRun[];
   series: Series[];
+  changes: FoundChange[];
   /** All runs that count, grouped by the broken part; unexpected results come first in each group. */
   groups: Group[];
   rows: Row[];
@@ -74,19 +76,23 @@ const WATCHED = 'watch';
 export function runIndex(found: readonly Found[]): RunIndex {
   const broken = found.filter((one) => 'why' in one).sort((a, b) => compare(a.path, b.path));
   const unreadable = broken.filter(({ isSuperseded }) => !isSuperseded);
-  const rows = countedRows(found.filter((one) => 'result' in one));
+  const allChanges = found.filter((one) => 'change' in one);
+  const changes = listCountedChanges(allChanges);
+  const rows = countedRows(found.filter((one) => 'result' in one).filter((run) => !isSideOf(run, allChanges)));
   const open = rows.filter(({ isAsExpected }) => !isAsExpected);
   const series = listSeries(found.filter((one) => 'campaign' in one));
   const verdicts: Verdict[] = [
     ...open.map(verdictOf),
     ...unreadable.map(() => 'error' as const),
     ...series.map(({ newest }) => newest.verdict),
+    ...changes.map(({ change }) => change.verdict),
   ];
   return {
     open: open.toSorted((a, b) => rank(verdictOf(a)) - rank(verdictOf(b))),
     unreadable,
     gaps: broken.filter(({ isSuperseded }) => isSuperseded),
     series,
+    changes,
     groups: groupsOf(rows),
     rows,
     verdict: foldVerdicts(['pass', ...verdicts]),

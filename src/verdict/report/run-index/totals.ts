@@ -7,12 +7,14 @@ import type { Row, RunIndex } from './run-index.js';
 import { WORST_FIRST } from '../../checks/fold.js';
 import { findRouteEnd } from '../../explain/outage-end.js';
 import { describeLoadWorstCase, findEndlessWait, findLoadWorstCase } from '../../explain/load-outages.js';
+import { describeChanges } from './changes.js';
 
 /** "55 of 58 runs passed: 2 fail, 1 inconclusive.", followed by other important facts. */
 export function headlineOf(index: RunIndex): string {
   const usual = index.rows.filter(({ isPlanted }) => !isPlanted);
   const planted = index.rows.filter(({ isPlanted }) => isPlanted);
   const sentences = [
+    describeChanges(index.changes),
     passedSentence(usual),
     describeAssumed(usual),
     describeRetracted(usual),
