@@ -24,6 +24,17 @@ it.for(stored.map((cell) => [cell.name, cell] as const))('prints the stored resu
   await expect([text, ...differences].join('')).toMatchFileSnapshot(`${locateStored(name)}.txt`);
 });
 
+// An RTO takes the place of the limit that the settings give, and would hide a wrong one.
+it.for(stored.filter(({ scenario, name }) => name.endsWith(`/${scenario}`)).map(({ name }) => name))(
+  'the timers explain the outage of the sound cluster %s without its RTO',
+  async (name) => {
+    const run = readStoredRun(name);
+    const { scenario } = await parseScenario(run.scenario, 'scenario.yaml', { hasRun: true });
+    const { checks } = judge({ ...scenario, userOptions: undefined }, run.events);
+    expect(checks.find((check) => check.name === 'write-outage')?.verdict).toBe('pass');
+  },
+);
+
 it('stores at least 30 cells of all set-ups, each with one history and one text, in at most 5 MB', () => {
   expect(stored.length).toBeGreaterThanOrEqual(30);
   expect(new Set(stored.map(({ setup }) => setup))).toEqual(new Set(CELLS.map(({ setup }) => setup)));

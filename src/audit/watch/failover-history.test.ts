@@ -65,7 +65,7 @@ it('makes a failover that was seen a history that the judge can read', () => {
       'b took over.',
   );
   expect(result.timings.phases).toMatchObject({
-    detection: { measuredMs: expect.closeTo(27_952, -1) as number, predictedMinMs: 19_500, predictedMaxMs: 30_500 },
+    detection: { measuredMs: expect.closeTo(27_952, -1) as number },
     election: { measuredMs: 1000 },
     promotion: { measuredMs: 500 },
   });

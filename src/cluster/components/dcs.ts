@@ -120,18 +120,15 @@ interface DcsSettings {
 
 /** How long things take, from the last renewal of the leader key on, as the programs are written. */
 interface DcsTiming {
+  /** Until the key of a leader that renews it no more is gone. */
+  expiry(settings: DcsSettings, dcs?: DcsInForce): DurationRange;
+  /** Until a leader whose requests are not answered any more gives up and demotes itself. */
+  demotion(settings: DcsSettings, members: number): DurationRange;
   /**
-   * Until the key of a leader that renews it no more is gone. `soonest` and `latest` are the ends in words that follow
-   * "ttl": `` and ` + 0.5 s (…)`.
+   * How long a replica may sleep on after the leader key has gone, until its next HA cycle; 0 where the loss wakes it.
+   * `hasExpired`: the leader has not given the key up itself.
    */
-  expiry(settings: DcsSettings, dcs?: DcsInForce): DurationRange & { soonest: string; latest: string };
-  /** Until a leader whose requests are not answered any more gives up and demotes itself; `rule` names the ends. */
-  demotion(settings: DcsSettings, members: number): DurationRange & { rule: string };
-  /**
-   * How long a replica may sleep on after the leader key has gone, until its next HA cycle. `rule` is one term of a
-   * sum; empty where the loss wakes it. `hasExpired`: the leader has not given the key up itself.
-   */
-  notice(loopWaitMs: number, hasExpired: boolean, patroniVersion?: string): { maxMs: number; rule: string };
+  noticeMs(loopWaitMs: number, hasExpired: boolean, patroniVersion?: string): number;
   /** The longest time for which it has no leader after the last one died, in ms. Absent: too short to notice. */
   election?(dcs?: DcsInForce): number;
   /** The setting of its servers that decides that. */

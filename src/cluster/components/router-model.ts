@@ -1,7 +1,7 @@
 import type { DurationRange } from '../../core/units.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { FailureMode } from '../../history/failure-mode.js';
-import type { Bound, ProgramSetting } from './bound.js';
+import type { ProgramSetting } from './bound.js';
 
 /** Which nodes a router sends sessions to, as its configuration says. */
 export interface RoutingPolicy {
@@ -53,10 +53,10 @@ export interface RouterModel {
   endsSessions: boolean;
   /** Why sessions hang at it when a node falls silent, where it has no setting for that; as a clause. */
   whyHangs?: string;
-  /** T6 → T7. */
-  routing: (config: EffectiveConfig) => Bound;
-  /** How soon after the leader key was taken it may send writes there. */
-  leastRoutingMs: (config: EffectiveConfig) => number;
+  /** How long it is assumed to take to follow a new leader, where it has no `polling`. Absent: clients find it. */
+  assumedMs?: number;
+  /** How soon after the leader key was taken it may send writes there. Absent: at once. */
+  leastRoutingMs?: (config: EffectiveConfig) => number;
   /** Absent, or undefined: it is told of a new leader, or nothing tells how it finds one. */
   polling?: (config: EffectiveConfig) => Polling | undefined;
   /** How long it sends writes to a leader whose REST API is silent or refuses connections. */
@@ -65,11 +65,11 @@ export interface RouterModel {
    * How long sessions may hang at a leader whose host is silent, until it drops that server. `isFrozen`: the host's
    * kernel still accepts connections. Absent, or undefined: it drops none, or nothing tells when.
    */
-  untilDropped?: (config: EffectiveConfig, isFrozen: boolean) => Bound | undefined;
+  untilDropped?: (config: EffectiveConfig, isFrozen: boolean) => DurationRange | undefined;
   /** How long it may take to notice that a node has become a replica. */
   noticeMs: (config: EffectiveConfig) => number;
-  /** One attempt of a client to connect after such a failure of the leader, and how the rule words it. */
-  attempt: (config: EffectiveConfig, mode: FailureMode) => { maxMs: number; rule: string };
+  /** How long an attempt to connect may wait for silent hosts and for a pooler, after such a failure of the leader. */
+  attemptMs?: (config: EffectiveConfig, mode: FailureMode) => number;
   writePolicy: (config: EffectiveConfig) => RoutingPolicy;
   readPolicy: (config: EffectiveConfig) => RoutingPolicy;
   /** An endpoint in a sentence: "port 5000". */

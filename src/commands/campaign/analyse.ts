@@ -115,15 +115,11 @@ export function distributionOf(rounds: readonly Round[], measure: Measure): Dist
  * depend on a timeline or a lag.
  */
 function predictedOf(all: readonly Measured[]): Distribution['predicted'] {
-  const mins = all.map(({ predictedMinMs }) => predictedMinMs).filter((value) => value !== null);
-  const maxs = all.map(({ predictedMaxMs }) => predictedMaxMs).filter((value) => value !== null);
-  if (mins.length === 0 && maxs.length === 0) return null;
-  return {
-    minMs: mins.length > 0 ? Math.min(...mins) : null,
-    maxMs: maxs.length > 0 ? Math.max(...maxs) : null,
-  };
+  const ranges = all.flatMap(({ predicted }) => predicted ?? []);
+  if (ranges.length === 0) return null;
+  return { minMs: Math.min(...ranges.map(({ minMs }) => minMs)), maxMs: Math.max(...ranges.map(({ maxMs }) => maxMs)) };
 }
 
-function isOutside({ measuredMs, predictedMinMs, predictedMaxMs }: Measured): boolean {
-  return measuredMs < (predictedMinMs ?? 0) || measuredMs > (predictedMaxMs ?? Number.POSITIVE_INFINITY);
+function isOutside({ measuredMs, predicted }: Measured): boolean {
+  return measuredMs < (predicted?.minMs ?? 0) || measuredMs > (predicted?.maxMs ?? Infinity);
 }

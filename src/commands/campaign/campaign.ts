@@ -19,11 +19,7 @@ import { userOptionsSchema } from '../../scenario/file/user-options.js';
  * them back; derived results are in the interfaces below. Times in ms.
  */
 
-const phaseSchema = z.object({
-  measuredMs: z.number(),
-  predictedMinMs: z.number().nullable(),
-  predictedMaxMs: z.number().nullable(),
-});
+const phaseSchema = z.looseObject({ measuredMs: z.number() });
 
 /** As `end` of an outage in run.json: the requests did not come back by themselves, so the outage is a lower bound. */
 const outageEndSchema = z.string().optional();

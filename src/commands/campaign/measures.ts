@@ -1,3 +1,4 @@
+import type { DurationRange } from '../../core/units.js';
 import { isCutMeasured } from '../../verdict/measure/failover/harmless-cut.js';
 import { MEASURES, type Cell, type Measure, type Round, type Total } from './campaign.js';
 import type { Sample } from './stats/compare.js';
@@ -35,8 +36,7 @@ export function listMeasures(cells: readonly Pick<Cell, 'rounds'>[]): Measure[] 
 
 export interface Measured {
   measuredMs: number;
-  predictedMinMs: number | null;
-  predictedMaxMs: number | null;
+  predicted?: DurationRange | null;
   /** The outage did not end by itself. */
   isLowerBound?: true;
 }
@@ -46,7 +46,7 @@ export function measured(round: Round, measure: Measure): Measured | null {
   if (measure === 'harmlessCut') {
     const cut = round.harmlessCut;
     if (!cut || !isCutMeasured(cut)) return null;
-    return { measuredMs: cut.longestMs ?? 0, predictedMinMs: null, predictedMaxMs: null };
+    return { measuredMs: cut.longestMs ?? 0 };
   }
   const isOpen = isUnended(round);
   // Our heal has ended one of the phases of such an outage.
@@ -55,12 +55,10 @@ export function measured(round: Round, measure: Measure): Measured | null {
   const { writeOutageMs, writeOutages } = round;
   const mainMs = writeOutageMs ?? (isOpen ? writeOutages?.longestMs : undefined);
   if (mainMs === undefined) return null;
-  const predicted = measure === 'writeOutage' ? round.writeOutagePredicted : null;
   return {
     // An older campaign has only the main outage.
     measuredMs: measure === 'writeOutage' ? mainMs : (writeOutages?.totalMs ?? mainMs),
-    predictedMinMs: predicted?.minMs ?? null,
-    predictedMaxMs: predicted?.maxMs ?? null,
+    predicted: measure === 'writeOutage' ? round.writeOutagePredicted : null,
     ...(isOpen && { isLowerBound: true }),
   };
 }

@@ -24,7 +24,7 @@ describe('what a campaign keeps of a run', () => {
     });
     expect(round.writeOutageMs).toBeGreaterThan(20_000);
     expect(round.phases.detection?.measuredMs).toBe(AT.keyGone - AT.killed);
-    expect(round.phases.detection?.predictedMaxMs).toBeGreaterThan(20_000);
+    expect(round.writeOutagePredicted?.maxMs).toBeGreaterThan(20_000);
   });
 
   it.each([

@@ -117,10 +117,7 @@ export function roundOf(
 ): Round {
   const { timings, leader } = result;
   const [worstCase, endlessWait] = [findLoadWorstCase(result), findEndlessWait(result)];
-  const phases = Object.entries(timings.phases).map(([name, { measuredMs, predictedMinMs, predictedMaxMs }]) => [
-    name,
-    { measuredMs, predictedMinMs, predictedMaxMs },
-  ]);
+  const phases = Object.entries(timings.phases).map(([name, { measuredMs }]) => [name, { measuredMs }]);
   return {
     ...plan,
     ...rest,

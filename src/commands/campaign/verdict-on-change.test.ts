@@ -228,7 +228,7 @@ it.for<[Partial<Round>, string]>([
 });
 
 it('the chart and the table have the same names and figures, also if writes went on after the fault', () => {
-  const phase = (measuredMs: number) => ({ measuredMs, predictedMinMs: null, predictedMaxMs: null });
+  const phase = (measuredMs: number) => ({ measuredMs });
   const rounds = [5000, 5600, 7000].map((ms, index) =>
     roundByHand(index + 1, ms, { phases: { detection: phase(4000), routing: phase([4200, 3000, 5500][index] ?? 0) } }),
   );

@@ -1,4 +1,3 @@
-import { failoverLimitMs } from '../../verdict/measure/outage/promised-outage.js';
 import { promisesOf, type Configuration } from '../../verdict/hazards/promises.js';
 import type { Written } from './written.js';
 
@@ -10,7 +9,7 @@ export function oracleOf(
   configuration: Configuration,
 ): Pick<Written, 'expect'> & Record<'failoverTimeout' | 'recoveryTimeout', string> {
   const { keepsWrites } = promisesOf(configuration);
-  const limitMs = failoverLimitMs(configuration);
+  const { promisedMs: limitMs = Infinity } = configuration;
   return {
     // Beyond the limit, so that a failover which does not come shows as that.
     failoverTimeout: seconds(limitMs + 3000),

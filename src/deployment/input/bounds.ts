@@ -5,11 +5,9 @@ import { membersAt } from '../../cluster/components/sites.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { TimedConfiguration } from '../../verdict/model/adviser.js';
-import { leaseOf } from '../../verdict/model/lease.js';
-import { findSenderTimeoutMs } from '../../verdict/measure/cluster/configuration.js';
-import { leaderDropOf } from '../../verdict/model/silent-nodes.js';
+import { findSenderTimeoutMs, findStandbyRetryMs } from '../../verdict/measure/cluster/configuration.js';
 import { findStandbyAhead, willAwaitChoice, willLackQuorum } from '../../verdict/model/strict-mode.js';
-import { predict } from '../../verdict/model/predictions.js';
+import { predict, predictDetection, predictPromisedMs } from '../../verdict/model/predictions.js';
 import { mayConfirm } from '../../verdict/hazards/promises.js';
 import { predictAddressTimes } from '../programs/keepalived/timing.js';
 import { listRouters, tracksOf } from '../programs/keepalived/vrrp.js';
@@ -17,7 +15,9 @@ import { findSlowestTimers } from '../../cluster/components/keepalived/vrrp-time
 import type { VirtualIpDeployment } from '../programs/vip/load.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Stack } from './input.js';
-import { createTerm, listFailoverTimers, SILENT_STANDBY_TIMERS, sumTimers } from '../../verdict/model/timers.js';
+import { listEstimatedTerms, SILENT_STANDBY_TIMERS } from '../../verdict/model/failures.js';
+import { sumTerms } from '../../verdict/model/terms.js';
+import { createTerm, sumTimers } from '../../verdict/model/timers.js';
 import { listMachines } from '../../cluster/topology/layout.js';
 
 /** The load of a twin. It is light, so that several twins fit on one machine. */
@@ -26,6 +26,7 @@ export const LOAD = { writesPerSecond: 20, readsPerSecond: 10, writers: 4, reade
 type Bounds = Pick<
   TimedConfiguration,
   | 'failoverMs'
+  | 'promisedMs'
   | 'estimateMs'
   | 'electedMs'
   | 'dcsLeaderMs'
@@ -64,6 +65,8 @@ export function boundsOf(
     mode: 'gone',
     patroniVersion: version,
     senderTimeoutMs: findSenderTimeoutMs(stack),
+    standbyRetryMs: findStandbyRetryMs(stack),
+    commitsWait,
     standbyAhead: findStandbyAhead('gone', { patroni, commitsWait, synchronous, confirmers }),
     lacksQuorum: willLackQuorum('gone', { patroni, commitsWait, confirmers }, version),
     awaitsChoice: willAwaitChoice('gone', { patroni, commitsWait, confirmers }),
@@ -73,30 +76,34 @@ export function boundsOf(
     (programs) => programs.some((one) => one.startsWith('dcs')) && programs.some((one) => nodes.includes(one)),
   );
   const worst = { ...alone, dcsLeaderLostMs: hasDcsBeside ? 0 : undefined };
-  const { outage, electedMs = outage.maxMs } = predict(worst);
-  const failoverMs = Math.max(outage.maxMs, address?.leaveMs ?? 0);
-  const leaderDropMs = leaderDropOf(alone)?.maxMs;
+  const terms = [...listEstimatedTerms(worst), createTerm('client-timeout', worst)];
+  const estimateMs = sumTerms(terms, config);
+  const inTurn = terms.filter(({ track }) => track !== 'alongside');
   const ofTwin = config.dcs?.isUnread ? {} : (config.dcs ?? {});
-  const assumedMs = leaseOf(worst).maxMs - leaseOf({ ...worst, config: { ...config, dcs: ofTwin } }).maxMs;
+  const assumedMs =
+    predictDetection(worst).maxMs - predictDetection({ ...worst, config: { ...config, dcs: ofTwin } }).maxMs;
   const waits = patroni.synchronousMode && commitsWait && nodes.length > 1 && !(patroni.quorumCommit && hasSpare);
   return {
-    failoverMs,
-    estimateMs: sumTimers(worst, ...listFailoverTimers(worst)),
+    failoverMs: Math.max(predict(worst).outage.maxMs, address?.leaveMs ?? 0),
+    promisedMs: predictPromisedMs(alone),
+    estimateMs,
     awaitsRewind: worst.standbyAhead !== undefined,
-    electedMs,
+    electedMs: sumTerms(inTurn, config),
     address,
     poolerRetryMs: routerModelOf(config).polling?.(config)?.retryMs,
-    dcsLeaderMs: Number.isFinite(failoverMs) ? outage.maxMs - predict(alone).outage.maxMs : 0,
+    dcsLeaderMs: predict(worst).outage.maxMs - predict(alone).outage.maxMs,
     standbyLostMs: waits ? sumTimers(worst, ...SILENT_STANDBY_TIMERS) : 0,
     leaseMs: timing.expiry(config.patroni, config.dcs).minMs,
-    leaderDropMs,
+    leaderDropMs: sumTimers(alone, 'leader-drop'),
     dcsElectionMs: found ? timing.election?.(config.dcs) : undefined,
     timed: {
       config,
       dcs: alone.dcs.model,
-      failures: [listFailoverTimers(worst), waits ? SILENT_STANDBY_TIMERS : [], ['address-leaves'] as const].map(
-        (names) => names.map((name) => createTerm(name, worst)),
-      ),
+      failures: [
+        terms,
+        waits ? SILENT_STANDBY_TIMERS.map((name) => createTerm(name, worst)) : [],
+        [createTerm('address-leaves', worst)],
+      ],
     },
     enoughRetryTimeoutS: timing.enoughRetryTimeoutS,
     assumed:

@@ -12,19 +12,14 @@ const RUNS = [
 ];
 
 // A bound that grows would let a slower failover pass `writeOutage: predicted`, so each change has to be read.
-it('the stored text has the phases of real failovers beside their bounds', async () => {
-  const texts = RUNS.map((name) => {
+it('the stored text has the outages of real failovers beside their bounds', async () => {
+  const rows = RUNS.map((name) => {
     const { scenario, events } = readStoredRun(name);
-    const { phases, writeOutageMs, writeOutagePredicted } = judge(scenarioSchema.parse(scenario), events).timings;
-    const row = (what: string, ...times: (number | null | undefined)[]): string =>
-      what.padEnd(10) + times.map((ms) => (ms?.toFixed(0) ?? '-').padStart(7)).join('');
-    return [
-      `# ${name}: measured, least and most, in ms`,
-      row('outage', writeOutageMs, writeOutagePredicted?.minMs, writeOutagePredicted?.maxMs),
-      ...Object.entries(phases).map(([phase, one]) =>
-        row(phase, one.measuredMs, one.predictedMinMs, one.predictedMaxMs),
-      ),
-    ].join('\n');
+    const { writeOutageMs, writeOutagePredicted: range } = judge(scenarioSchema.parse(scenario), events).timings;
+    return (
+      name.padEnd(32) +
+      [writeOutageMs, range?.minMs, range?.maxMs].map((ms) => (ms?.toFixed(0) ?? '-').padStart(7)).join('')
+    );
   });
-  await expect(`${texts.join('\n\n')}\n`).toMatchFileSnapshot('bounds.txt');
+  await expect(['# measured, least and most, in ms', ...rows, ''].join('\n')).toMatchFileSnapshot('bounds.txt');
 });

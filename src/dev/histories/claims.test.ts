@@ -120,7 +120,7 @@ it('the headline rules a second primary out only if its check does', () => {
 it('a stop that ended in a kill has the bounds of an expired key', () => {
   const { verdict, timings } = judged('stop-times-out');
   expect(verdict).toBe('pass');
-  expect(timings.phases.detection).toMatchObject({ predictedMinMs: 18_500, predictedMaxMs: 20_500 });
+  expect(timings.writeOutagePredicted?.maxMs).toBeGreaterThan(20_500);
 });
 
 it('a nostream node has rejoined once it replays new WAL from the archive', () => {

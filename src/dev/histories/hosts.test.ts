@@ -33,7 +33,7 @@ it('a host that is cut off takes writes through its own HAProxy, and its log sho
     'db2-etcd db2',
     'db2-haproxy db2',
   ]);
-  expect(checks.find(({ name }) => name === 'write-outage')?.expected).toBe('2.50 s … 27.4 s (predicted)');
+  expect(checks.find(({ name }) => name === 'write-outage')?.expected).toBe('9.46 s … 26.5 s (predicted)');
   expect(headline).toContain('Acknowledged writes were lost.');
   expect(writes.lost).toBe(69);
   expect(details).toMatch(/reached db2 through db2-haproxy .* 7\.07 s/);

@@ -259,8 +259,7 @@ function ofDrills(subject: Subject): Found | undefined {
 
 /** A further port for writes whose own checks make it miss the RTO. No drill uses it, so it rules out nothing. */
 function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }: Subject): Found[] {
-  const electedMs =
-    Math.min(configuration.electedMs ?? 0, configuration.estimateMs ?? Infinity) - risingMs(configuration);
+  const electedMs = (configuration.electedMs ?? 0) - risingMs(configuration);
   return (files?.otherPorts ?? []).flatMap((port) => {
     const { use, side, label, servers } = port;
     const proxy = checksOf(port);

@@ -1,6 +1,6 @@
-import { routerModelOf } from '../../cluster/components/router-models.js';
 import { sleep } from '../../core/wait.js';
 import { RECOVERED_MS } from '../../verdict/measure/outage/downtime.js';
+import { predictRoutingMs } from '../../verdict/model/predictions.js';
 import type { RunState } from '../run-state.js';
 
 /**
@@ -12,6 +12,6 @@ export async function keepApart(
   sinceMs: number,
 ): Promise<void> {
   const config = recorder.events.find((event) => event.kind === 'config');
-  const routingMs = config ? routerModelOf(config).routing(config).maxMs : 0;
+  const routingMs = config ? predictRoutingMs(config) : 0;
   await sleep(Math.max(0, sinceMs + routingMs + RECOVERED_MS - clock.now()), signal);
 }

@@ -6,12 +6,10 @@ import { predictionInput } from '../measure/failover/prediction-input.js';
 import { listUnused, type OutageRecord } from '../measure/outage/record.js';
 import type { TimedOutage } from '../model/adviser.js';
 import { sumTerms, type Term } from '../model/terms.js';
-import { createTerm, listFailoverTimers } from '../model/timers.js';
+import { listEstimatedTerms } from '../model/failures.js';
+import { createTerm } from '../model/timers.js';
 
 /** Turns the records of a run into the sums that the adviser repeats with other settings. */
-
-/** What the old leader takes to give its key up after a crash, and a replica to take it. */
-const HANDOVER_MS = 1000;
 
 /** Returns the sums of those records that have a worst case. `inForce` are the settings of their route. */
 export function timeRecords(
@@ -61,9 +59,5 @@ function allowForDrop(outage: TimedOutage, analysis: Analysis): TimedOutage {
 
 /** Estimates the outage of a crash after which Patroni fails over at once. */
 export function timeCrashFailover(config: EffectiveConfig, analysis: Analysis): TimedOutage {
-  const input = predictionInput(analysis, config, 'crash-failover');
-  const ofDeadHost = ['dcs-election', 'leader-key', 'dead-peer', 'leader-drop', 'client-timeout'];
-  const names = listFailoverTimers(input).filter((name) => !ofDeadHost.includes(name));
-  const terms = (['leader-loop', ...names] as const).map((name) => createTerm(name, input));
-  return { terms, config, restMs: HANDOVER_MS };
+  return { terms: listEstimatedTerms(predictionInput(analysis, config, 'crash-failover')), config, restMs: 0 };
 }

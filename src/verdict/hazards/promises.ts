@@ -101,11 +101,13 @@ export interface Configuration {
   leaderDropMs?: number | undefined;
   /** The judge's upper bound of the write outage when the leader's host dies. */
   failoverMs?: number | undefined;
+  /** The longest outage that is promised where a leader or its synchronous standby has to be replaced. */
+  promisedMs?: number | undefined;
   /** The worst case that a run would find for the same failure. Reports give this figure, and call it an estimate. */
   estimateMs?: number | undefined;
   /** The first commit after that failure can need a standby that is ahead of the new leader, and has to rewind. */
   awaitsRewind?: boolean | undefined;
-  /** The upper bound without the wait for the proxy to drop the old leader. */
+  /** The estimate without the wait for the proxy to drop the old leader. */
   electedMs?: number | undefined;
   /** The part of it for the case that this host also has the leader of the DCS. */
   dcsLeaderMs?: number | undefined;

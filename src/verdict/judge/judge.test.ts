@@ -32,11 +32,11 @@ describe('a leader that was killed', () => {
 it('lets ttl begin anew where etcd loses its leader, too', () => {
   const longest = (times: { injecting: number; effective: number }) => {
     const builder = leaderKill().fault({ fault: 'kill', target: 'dcs-leader', node: 'etcd1', injection: 2 }, times);
-    return judge(scenario(), builder.events()).timings.phases.detection?.predictedMaxMs;
+    return judge(scenario(), builder.events()).timings.writeOutagePredicted?.maxMs;
   };
-  expect(longest({ injecting: AT.killed + 4_900, effective: AT.killed + 5_000 })).toBe(20_500 + 5_000 + 3_000);
+  expect(longest({ injecting: AT.killed + 4_900, effective: AT.killed + 5_000 })).toBe(27_010 + 5_000 + 3_000);
   // Once the key was gone it makes no difference.
-  expect(longest({ injecting: AT.keyGone + 100, effective: AT.keyGone + 200 })).toBe(20_500);
+  expect(longest({ injecting: AT.keyGone + 100, effective: AT.keyGone + 200 })).toBe(27_010);
 });
 
 it('finds nothing where nothing happened', () => {

@@ -3,7 +3,7 @@ import { traitsOf } from '../../scenario/faults/registry.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { predictionInput, type PredictedFrom } from './failover/prediction-input.js';
 import type { Facts } from './events/facts.js';
-import { failoversOf, rejoinRuleOf, withRejoin, withRejoinPhase, type FailoverFacts } from './failover/failovers.js';
+import { failoversOf, withRejoin, withRejoinPhase, type FailoverFacts } from './failover/failovers.js';
 import { harnessHealthOf, type HarnessHealth } from './harness/harness.js';
 import { hits, type Injection } from './events/injections.js';
 import { causesOf } from './failover/command-causes.js';
@@ -97,10 +97,7 @@ export function listMeasurements(facts: Facts, scenario: Scenario): Parts<Exclud
       withRejoin(milestonesOf(facts, leadership, outage.ofFailover), rejoin),
     predictions: ({ injections, leadership, milestones }) =>
       predictionsOf({ facts, scenario, injections, milestones }, leadership),
-    phases: ({ leadership, milestones, predictions, rejoin }) =>
-      withRejoinPhase(phasesOf(milestones, predictions), rejoin, () =>
-        rejoinRuleOf(facts, leadership, rejoin, predictions),
-      ),
+    phases: ({ milestones, rejoin }) => withRejoinPhase(phasesOf(milestones), rejoin),
     failovers: ({ injections, leadership, outage, milestones, predictions, phases }) => {
       const main = { leadership, outage, milestones, predictions, phases };
       return failoversOf({
@@ -125,9 +122,7 @@ export function listMeasurements(facts: Facts, scenario: Scenario): Parts<Exclud
         const { outage, milestones, misroutes, phases } = all;
         return { outage, milestones, misroutes, routing: phases.routing };
       };
-      return routesOf(facts, all.leadership, ofLoad, (of) =>
-        predictionsOf({ facts: of, scenario, injections: all.injections, milestones: all.milestones }, all.leadership),
-      );
+      return routesOf(facts, all.leadership, ofLoad);
     },
     routeOutages: listRouteOutages,
     blindness: ({ injections, rejoin }) => blindnessOf(facts, injections, rejoin, scenario.rounds),

@@ -2,7 +2,6 @@ import type { FixAdvice } from '../../scenario/file/files-say.js';
 import type { DurationRange } from '../../core/units.js';
 import type { Interval } from '../../core/interval.js';
 import type { PhaseName } from '../model/phases.js';
-import type { RejoinMeans } from '../model/rejoin.js';
 
 export const MILESTONES = ['T0', 'T1', 'T2', 'T3', 'T4', 'T5', 'T6', 'T7', 'T8', 'T9'] as const;
 
@@ -20,11 +19,6 @@ export interface Milestone {
 export interface PhaseTiming {
   measuredMs: number;
   uncertaintyMs: number;
-  /** From the effective configuration; null where no rule bounds it. */
-  predictedMinMs: number | null;
-  predictedMaxMs: number | null;
-  /** The rule, in words with its numbers: "ttl − loop_wait … ttl + 0.5 s (etcd's expiry scan)". */
-  rule: string;
 }
 
 export interface Timings {
@@ -182,7 +176,7 @@ export interface FaultSummary {
 export interface Rejoin {
   node: string | null;
   /** `unknown`: nothing shows how it came back or, where `ms` is null, whether it did. */
-  means: RejoinMeans;
+  means: 'rewind' | 'basebackup' | 'restart' | 'none' | 'unknown';
   /** For unknown means: its WAL went beyond the fork of the timelines, so a restart cannot have been enough. */
   hadDiverged?: true;
   /** For unknown means: its logs were read, and had no line that Patroni writes at level INFO. */

@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { DCS_MODELS, recordedDcs, type DcsName } from '../../cluster/components/dcs-models.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { faultStepSchema } from '../../scenario/steps/kinds/fault.js';
-import { failureModeOf, predict, type FailureMode } from './predictions.js';
+import { failureModeOf, predict, predictDetection, type FailureMode } from './predictions.js';
+import { listOutageTimers } from './failures.js';
+import { createTerm, sumTimers } from './timers.js';
 import { CONFIG } from '../judge/testing/example-stack.js';
 
 const step = (input: object) => faultStepSchema.parse({ target: 'leader', ...input });
@@ -62,16 +64,17 @@ describe('the bounds of a failover', () => {
     const defaults = config({ ttlMs: 30_000, loopWaitMs: 10_000, retryTimeoutMs: 10_000 });
     const longest = (mode: FailureMode, name: DcsName = 'etcd') => {
       const dcs = { model: DCS_MODELS[name], members: 3 };
-      return predict({ config: defaults, mode, dcs, writePacingMs: 10 }).phases.election.maxMs;
+      const input = { config: defaults, mode, dcs };
+      return sumTimers(input, ...listOutageTimers(input).filter((one) => createTerm(one, input).phase === 'election'));
     };
     // Measured on etcd, leader-network-loss-production: 2.1 s.
-    expect(longest('isolated')).toBe(3_000);
-    expect(longest('isolated', 'consul')).toBe(1_000 + 3_000);
-    expect(longest('isolated', 'zookeeper')).toBe(3_000);
-    expect(longest('switchover')).toBe(1_000);
+    expect(longest('isolated')).toBe(2_000);
+    expect(longest('isolated', 'consul')).toBe(1_000 + 2_000);
+    expect(longest('isolated', 'zookeeper')).toBe(2_000);
+    expect(longest('switchover')).toBe(0);
     // The old leader may give up 40 s after its last renewal, and its key expires after 30 s.
-    expect(longest('cut-from-dcs')).toBe(11_000);
-    expect(longest('frozen')).toBe(3 * 2_000 + 2 * 10_000 + 1_000);
+    expect(longest('cut-from-dcs')).toBe(10_000);
+    expect(longest('frozen')).toBe(3 * 2_000 + 2 * 10_000);
   });
   it('hold the measurements with fast and with default timers', () => {
     // Measured by hand: 30/10/10 behind slow checks, docker kill: 33.6 s; 20/2/3, leader partitioned: 25.2 s.
@@ -97,14 +100,12 @@ describe('the bounds of a failover', () => {
   it('of a leader that dies with the leader of etcd count from the election there', () => {
     const dies = (dcsLeaderLostMs: number | undefined, dcs?: EffectiveConfig['dcs']) => {
       const effective = { ...config(), ...(dcs ? { dcs } : {}) };
-      return predict({ config: effective, mode: 'gone', dcs: recordedDcs(), writePacingMs: 10, dcsLeaderLostMs });
+      return predictDetection({ config: effective, mode: 'gone', dcs: recordedDcs(), dcsLeaderLostMs });
     };
     // An election takes up to 2 s, and the new leader adds 1 s to the ttl.
-    const { detection } = dies(100).phases;
-    expect(detection).toMatchObject({ minMs: 18_500, maxMs: 20_500 + 3_100 });
-    expect(detection.rule).toContain('3.1 s');
-    expect(dies(12_000).phases.detection.maxMs).toBe(20_500 + 15_000);
-    expect(dies(100, { electionMs: 500 }).phases.detection.maxMs).toBe(20_500 + 1_600);
+    expect(dies(100)).toMatchObject({ minMs: 18_500, maxMs: 20_500 + 3_100 });
+    expect(dies(12_000).maxMs).toBe(20_500 + 15_000);
+    expect(dies(100, { electionMs: 500 }).maxMs).toBe(20_500 + 1_600);
     // Long before: its new leader had already taken over.
     expect(dies(-5_000)).toEqual(dies(undefined));
     // The keys of etcd's v2 API have no lease.
@@ -131,50 +132,46 @@ describe('the bounds of a failover', () => {
     const [short, long] = [1000, 3000].map((timeoutCheckMs) => predicted(config({}, { timeoutCheckMs }), fault).outage);
     expect([long.minMs < short.minMs, long.maxMs < short.maxMs]).toEqual([depends, depends]);
   });
-  it('of a frozen Patroni hold its measured election', () => {
-    // Two rounds in which each replica found the other ahead took 5.0 s.
-    const { election } = predicted(config(), step({ fault: 'process', process: 'patroni', signal: 'stop' })).phases;
-    expect(election.minMs).toBeLessThan(5000);
-    expect(election.maxMs).toBeGreaterThan(5000);
-  });
   it('of a leader without etcd have no minimum if it may outlive its key', () => {
     const cut = step({ fault: 'partition', from: 'all-dcs' });
     expect(predicted(config({ retryTimeoutMs: 9000 }), cut).outage.minMs).toBe(0);
   });
-  it('of a cut leader that clients still reach begin when it gives up', () => {
-    const route = { name: 'libpq', router: 'libpq', write: 'read-write', read: 'any' } as const;
-    const cut = step({ fault: 'partition' });
-    expect(predicted(config(), cut).outage.minMs).toBe(18_500 + 500);
-    // 20 s from the last renewal to the expiry, less 10 s until it gives up at the latest, less the jitter of a cycle.
-    expect(predicted({ ...config(), route }, cut).outage.minMs).toBe(9_500);
+  it('of a cut leader count from the last write that it took', () => {
+    const input = { config: config(), mode: 'isolated', dcs: recordedDcs(), writePacingMs: 10 } as const;
+    expect(predict(input).outage).toEqual({ minMs: 19_000, maxMs: 27_010 });
+    expect(predict({ ...input, servedMs: { minMs: 7000, maxMs: 8000 } }).outage).toEqual({
+      minMs: 11_000,
+      maxMs: 20_010,
+    });
   });
   it('just after failsafe mode last until the replicas no longer follow a leader that hands over', () => {
     const effective = config({ failsafeMode: true });
     const input = { config: effective, mode: 'switchover', dcs: recordedDcs(), writePacingMs: 10 } as const;
-    const usual = predict(input).phases.election;
-    const { election } = predict({ ...input, sinceFailsafeMs: 2000 }).phases;
-    expect(election).toMatchObject({ minMs: 18_000 - 1000 - 3000 - 500, maxMs: 18_000 + 1000 + usual.maxMs });
-    expect(predict({ ...input, sinceFailsafeMs: 20_000 }).phases.election).toEqual(usual);
+    const usual = predict(input).outage;
+    expect(predict({ ...input, sinceFailsafeMs: 2000 }).outage).toEqual({
+      minMs: usual.minMs + 18_000 - 1000 - 3000 - 500,
+      maxMs: usual.maxMs + 18_000 + 1000,
+    });
+    expect(predict({ ...input, sinceFailsafeMs: 20_000 }).outage).toEqual(usual);
     // Its key lives for ttl anyway.
-    expect(predict({ ...input, mode: 'gone', sinceFailsafeMs: 2000 })).toEqual(predict({ ...input, mode: 'gone' }));
+    const gone = { ...input, mode: 'gone' } as const;
+    expect(predict({ ...gone, sinceFailsafeMs: 2000 }).outage).toEqual(predict(gone).outage);
   });
   it('do not count on the rise where replicas pass the check', () => {
-    const { outage, phases } = predicted(config({}, { rwCheck: 'OPTIONS /health' }));
-    expect(outage.minMs).toBe(phases.detection.minMs);
+    expect(predicted(config({}, { rwCheck: 'OPTIONS /health' })).outage.minMs).toBe(18_500);
   });
-  it('in strict synchronous mode wait for a standby', () => {
-    const { client } = predicted(config({ synchronousModeStrict: true })).phases;
-    expect(client.maxMs).toBe(1_010 + 6_000);
-    expect(client.rule).toContain('synchronous_mode_strict');
+  it('in strict synchronous mode wait for a standby, which runs beside the checks of HAProxy', () => {
+    const addedMs = predicted(config({ synchronousModeStrict: true })).outage.maxMs - predicted().outage.maxMs;
+    expect(addedMs).toBe(500 + 6000 - 1500);
   });
   it('with two members in strict synchronous mode end when the old leader is back', () => {
     const effective = config({ synchronousModeStrict: true });
     const input = { config: effective, mode: 'gone', dcs: recordedDcs(), writePacingMs: 10, members: 2 } as const;
-    expect(predict(input)).toMatchObject({ outage: { minMs: 19_000, maxMs: Infinity }, awaitsOldLeader: true });
-    expect(predict({ ...input, oldLeaderBackMs: 90_000 }).outage).toEqual({ minMs: 19_000, maxMs: 91_010 });
+    expect(predict(input).outage).toEqual({ minMs: 19_000, maxMs: Infinity });
+    expect(predict({ ...input, oldLeaderBackMs: 90_000 }).outage).toEqual({ minMs: 19_000, maxMs: 93_010 });
     // It came back before the new leader took writes.
     expect(predict({ ...input, oldLeaderBackMs: 5_000 }).outage).toEqual(predicted().outage);
-    expect(predict({ ...input, members: 3 }).awaitsOldLeader).toBe(false);
-    expect(predict({ ...input, mode: 'crash-in-place' }).awaitsOldLeader).toBe(false);
+    expect(listOutageTimers({ ...input, members: 3 })).not.toContain('old-leader');
+    expect(listOutageTimers({ ...input, mode: 'crash-in-place' })).not.toContain('old-leader');
   });
 });

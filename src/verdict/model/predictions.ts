@@ -1,35 +1,25 @@
-import { routerModelOf } from '../../cluster/components/router-models.js';
+import { recordedDcs } from '../../cluster/components/dcs-models.js';
 import type { DurationRange } from '../../core/units.js';
+import type { EffectiveConfig } from '../../history/events.js';
 import type { FailureSettings } from '../../scenario/faults/failure-mode.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
 import type { FaultStep } from '../../scenario/file/schema.js';
-import type { Bound, FailureMode, PredictionInput } from './bound.js';
-import { keyLossOf } from './key-loss.js';
-import { findRenewalMs } from './lease.js';
-import { withLeaderDrop } from './silent-nodes.js';
-import { AWAITS_OLD_LEADER, awaitsOldLeader } from './strict-mode.js';
-import { takeoverOf, type Takeover } from './takeover.js';
-import type { PhaseName } from './phases.js';
-import { withRecoveryWork } from './recovery-work.js';
+import type { FailureMode, PredictionInput, TimerInput } from './bound.js';
+import { DETECTION_TIMERS, listOutageTimers, ROUTE_TIMERS, SERVING_TIMERS } from './failures.js';
+import { sumShortest, sumTimers } from './timers.js';
 
-export type { Bound, FailureMode, PredictionInput } from './bound.js';
+export type { FailureMode, PredictionInput } from './bound.js';
 
-export interface Predictions extends Pick<
-  PredictionInput,
-  'isFrozen' | 'standbyAhead' | 'lacksQuorum' | 'awaitsChoice'
-> {
-  mode: FailureMode;
-  phases: Record<Exclude<PhaseName, 'rejoin'>, Bound>;
+/** The limits that follow from the settings. Each is a sum of timers, and a margin for the work between them. */
+
+/** For the answers to a router's checks, and for an attempt to connect that is under way. */
+const ROUTE_MARGIN_MS = 2000;
+/** That, and a second for the answers of the DCS and of the members. */
+const MARGIN_MS = ROUTE_MARGIN_MS + 1000;
+
+export interface Predictions extends PredictionInput {
   /** T1 → T8. `maxMs` is Infinity where the new leader waits for the old one, and it is not known when that is back. */
   outage: DurationRange;
-  /** `outage.maxMs` without the wait for the router to drop a silent leader; present where that was considered. */
-  electedMs?: number;
-  /** Whether the new leader takes no write before the old one streams from it. */
-  awaitsOldLeader: boolean;
-  /** The part of `outage.maxMs` that was measured, in words. */
-  measuredWork?: string;
-  /** How long after the fault the DCS lost its own leader; absent unless that renewed the key's lease. */
-  dcsLeaderLostMs?: number | undefined;
 }
 
 /**
@@ -39,64 +29,47 @@ export function failureModeOf(step: FaultStep, settings: FailureSettings): Failu
   return traitsOf(step).failureMode(settings);
 }
 
-/** Assumed for the start and the crash recovery of a nearly empty database. No setting bounds it. */
-const CRASH_RECOVERY_MS = 3000;
-
-/**
- * The bounds of every phase of a failover, from the settings in force. Each is a worst case. Where the program has no
- * setting, it contains a constant, and its rule says so. Sources: docs/dynamic_configuration.rst of Patroni; Pigsty's
- * model of a dead node.
- */
-export function predict(given: PredictionInput): Predictions {
-  // Whatever Patroni was doing, a leader that was reset or killed is gone.
-  const input: PredictionInput = given.resetMs === undefined ? given : { ...given, mode: 'gone' };
-  const takeover = takeoverOf(input);
-  const bounds = withLeaderDrop(withRecoveryWork(fromSettings(input, takeover), input.work), input, takeover.attemptMs);
-  const { dcsLeaderLostMs, dcs, config, isFrozen, standbyAhead, lacksQuorum, awaitsChoice } = input;
-  const renewsLease = findRenewalMs(dcs.model.timing, config.dcs, dcsLeaderLostMs) > 0;
-  return {
-    ...bounds,
-    isFrozen,
-    standbyAhead,
-    ...(lacksQuorum && { lacksQuorum }),
-    ...(awaitsChoice && { awaitsChoice }),
-    ...(renewsLease && { dcsLeaderLostMs }),
+/** The range of `writeOutage: predicted`. The timers count from the fault, and the outage from the last write. */
+export function predict(input: PredictionInput): Predictions {
+  const names = listOutageTimers(input);
+  const servedMs = predictServing(input);
+  const sparedMs = Math.min(servedMs.minMs, predictDetection(input).maxMs);
+  const outage = {
+    // A PostgreSQL that restarts in place may be back before the router has dropped it.
+    minMs: input.mode === 'crash-in-place' ? 0 : Math.max(0, sumShortest(input, names) - servedMs.maxMs),
+    maxMs: sumTimers(input, ...names) - sparedMs + MARGIN_MS + input.writePacingMs,
   };
+  return { ...input, outage };
 }
 
-function fromSettings(input: PredictionInput, takeover: Takeover): Predictions {
-  const { detection, withoutWrites } = keyLossOf(input);
-  const { election, promotion, routing, client, takenToWritten } = takeover;
-  const outage =
-    input.mode === 'crash-in-place'
-      ? restartedInPlace(detection, takeover)
-      : {
-          minMs: mayGoOn(input) ? 0 : Math.max(0, withoutWrites.minMs + election.minMs + takenToWritten.minMs),
-          maxMs: withoutWrites.maxMs + election.maxMs + takenToWritten.maxMs,
-        };
-  const phases = { detection, election, promotion, routing, client };
-  const awaits = input.mode !== 'crash-in-place' && awaitsOldLeader(input.config.patroni, input.members);
-  if (!awaits) return { mode: input.mode, phases, outage, awaitsOldLeader: false };
-  const backMs = (input.oldLeaderBackMs ?? Number.POSITIVE_INFINITY) + client.maxMs;
-  return {
-    mode: input.mode,
-    phases: { ...phases, client: { minMs: 0, maxMs: backMs, rule: `${AWAITS_OLD_LEADER}, + ${client.rule}` } },
-    outage: { minMs: outage.minMs, maxMs: Math.max(outage.maxMs, backMs) },
-    awaitsOldLeader: true,
-  };
+/** For how long after the fault the old leader goes on taking writes. */
+function predictServing(input: PredictionInput): DurationRange {
+  const name = SERVING_TIMERS[input.mode];
+  if (!name) return input.servedMs ?? { minMs: 0, maxMs: 0 };
+  return { minMs: -sumTimers(input, name), maxMs: -sumShortest(input, [name]) };
+}
+
+/** T0 → T3. */
+export function predictDetection(input: TimerInput): DurationRange {
+  const names = DETECTION_TIMERS[input.mode];
+  return { minMs: sumShortest(input, names), maxMs: sumTimers(input, ...names) };
+}
+
+/**
+ * The limit of `writeOutage: promised` where a leader or its synchronous standby has to be replaced. The DCS may have lost
+ * its own leader too, and the leader may need a cycle to name another standby.
+ */
+export function predictPromisedMs(given: TimerInput): number {
+  const input = { ...given, mode: 'gone', dcsLeaderLostMs: 0 } as const;
+  return sumTimers(input, ...listOutageTimers(input), 'leader-loop') + MARGIN_MS;
+}
+
+/** The longest that the route takes to lead to a node that has become ready after such a failure. */
+export function predictRoutingMs(config: EffectiveConfig, mode: FailureMode = 'gone'): number {
+  return sumTimers({ config, mode, dcs: recordedDcs() }, ...ROUTE_TIMERS) + ROUTE_MARGIN_MS;
 }
 
 /** The predicted outage as reports have it; null where there is no upper bound. */
 export function boundedOutage(predictions: Predictions | null): DurationRange | null {
   return predictions && Number.isFinite(predictions.outage.maxMs) ? predictions.outage : null;
-}
-
-/** Whether clients may go on writing to the old leader until the new one takes writes: nothing ends their sessions. */
-function mayGoOn({ config, mode }: PredictionInput): boolean {
-  return (mode === 'frozen' || mode === 'orphaned') && !routerModelOf(config).endsSessions;
-}
-
-/** PostgreSQL restarts on its node. HAProxy may have taken the node out meanwhile, or not. */
-function restartedInPlace(detection: Bound, { routing, client }: Takeover): DurationRange {
-  return { minMs: 0, maxMs: detection.maxMs + CRASH_RECOVERY_MS + routing.maxMs + client.maxMs };
 }

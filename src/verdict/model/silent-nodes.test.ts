@@ -20,15 +20,13 @@ function predicted(change: Parameters<HistoryBuilder['config']>[0], input: Parti
 
 describe('a proxy that is slow to drop a silent leader', () => {
   it.for<[string, Parameters<typeof predicted>, number]>([
-    ['a dead host', [{ haproxy: SLOW }], 43_010],
-    ['a host that is cut off', [{ haproxy: SLOW }, { mode: 'isolated' }], 43_010],
-    ['frozen processes', [{ haproxy: SLOW }, { isFrozen: true }], 76_010],
-    ["a user's HAProxy", [{ haproxy: SLOW, route: ADDRESS }], 43_010],
-    ['no timeout check', [{ haproxy: { ...SLOW, timeoutCheckMs: 10_000 } }], 61_010],
+    ['a dead host', [{ haproxy: SLOW }], 45_010],
+    ['a host that is cut off', [{ haproxy: SLOW }, { mode: 'isolated' }], 45_010],
+    ['frozen processes', [{ haproxy: SLOW }, { isFrozen: true }], 78_010],
+    ["a user's HAProxy", [{ haproxy: SLOW, route: ADDRESS }], 45_010],
+    ['no timeout check', [{ haproxy: { ...SLOW, timeoutCheckMs: 10_000 } }], 63_010],
   ])('bounds the outage with %s', ([, given, ms]) => {
-    const { outage, phases } = predicted(...given);
-    expect(outage.maxMs).toBe(ms);
-    expect(phases.routing.rule).toContain('the silent leader is dropped');
+    expect(predicted(...given).outage.maxMs).toBe(ms);
   });
 
   it('holds up commits beside a frozen Patroni only in synchronous mode', () => {
@@ -50,7 +48,6 @@ describe('T7', () => {
   it("is when a user's HAProxy logs that the new leader is up", () => {
     const { milestones, phases } = timingsOf(leaderKill({ config: { route: ADDRESS } }));
     expect([milestones.T7?.atMs, phases.routing?.measuredMs]).toEqual([AT.up, AT.up - AT.accepting]);
-    expect(phases.routing?.predictedMaxMs).toBeGreaterThan(0);
   });
 
   it('is not claimed where nothing tells it', () => {

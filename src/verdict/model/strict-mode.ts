@@ -19,6 +19,17 @@ export function awaitsOldLeader(
   return synchronousModeStrict && members !== undefined && members >= 2 && members - unconfirmingReplicas <= 2;
 }
 
+/**
+ * Whether the first commit waits until a standby streams from the new leader. With quorum commit too, Patroni promotes
+ * with standbys still required (ha.py, process_sync_replication_prepromote). The wait for a rewind includes this one.
+ */
+export function awaitsReconnection(input: TimerInput): boolean {
+  const { config, members, commitsWait = true, standbyAhead, lacksQuorum } = input;
+  const { synchronousModeStrict, quorumCommit = false } = config.patroni;
+  const hasStandby = !lacksQuorum && !awaitsOldLeader(config.patroni, members);
+  return (synchronousModeStrict || quorumCommit) && commitsWait && hasStandby && !standbyAhead;
+}
+
 /** The leader sends all its WAL to every standby before it stops, or it stays the leader. */
 const ORDERLY: readonly FailureMode[] = ['graceful', 'switchover', 'cut-from-dcs', 'crash-in-place'];
 

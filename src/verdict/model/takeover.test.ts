@@ -3,7 +3,7 @@ import { recordedDcs } from '../../cluster/components/dcs-models.js';
 import { readCheckTiming } from '../../cluster/components/haproxy/file-settings.js';
 import { HAPROXY_MODEL } from '../../cluster/components/haproxy/model.js';
 import { zookeeperModel } from '../../cluster/components/zookeeper/model.js';
-import { predict, type FailureMode } from './predictions.js';
+import { predict, predictRoutingMs, type FailureMode } from './predictions.js';
 import { CONFIG } from '../judge/testing/example-stack.js';
 
 function outageMs(mode: FailureMode, differs: object): number {
@@ -26,7 +26,9 @@ it('strict mode has no upper bound where the third member never confirms a commi
 });
 
 it('with quorum commit the first write waits for a standby, as in strict mode', () => {
-  expect(outageMs('gone', { synchronousMode: true, quorumCommit: true }) - outageMs('gone', {})).toBe(10_000);
+  expect(outageMs('gone', { synchronousMode: true, quorumCommit: true }) - outageMs('gone', {})).toBe(
+    500 + 10_000 - 1500,
+  );
 });
 
 it.each([
@@ -34,17 +36,17 @@ it.each([
   ['3.2.0', 0],
   [undefined, 0],
 ])('with ZooKeeper, a replica of Patroni %s sleeps for up to %i ms after the key is gone', (version, ms) => {
-  expect(zookeeperModel.timing.notice(10_000, true, version).maxMs).toBe(ms);
+  expect(zookeeperModel.timing.noticeMs(10_000, true, version)).toBe(ms);
 });
 
 it.each([
-  ['', '', { routing: 2500, drop: [2500, 3500] }],
-  ['spread-checks 20', '', { routing: 2800, drop: [2400, 3800] }],
-  ['', 'timeout check 1s', { routing: 2500, drop: [900, 1900] }],
+  ['', '', { routing: 3500, drop: [2500, 3500] }],
+  ['spread-checks 20', '', { routing: 3800, drop: [2400, 3800] }],
+  ['', 'timeout check 1s', { routing: 3500, drop: [900, 1900] }],
 ])("HAProxy's bounds follow a file with '%s' and '%s'", (global, check, expected) => {
   const file = `global\n${global}\nlisten rw\nbind *:5000\noption httpchk /primary\n${check}\nserver a a:5432 check port 8008`;
   const haproxy = { ...CONFIG.haproxy, timeoutConnectMs: 200, ...readCheckTiming(file) };
   const config = { ...CONFIG, kind: 'config' as const, id: 1, t: 0, unc: 0, src: 'run', haproxy };
   const drop = HAPROXY_MODEL.untilDropped?.(config, false);
-  expect({ routing: HAPROXY_MODEL.routing(config).maxMs, drop: [drop?.minMs, drop?.maxMs] }).toEqual(expected);
+  expect({ routing: predictRoutingMs(config), drop: [drop?.minMs, drop?.maxMs] }).toEqual(expected);
 });

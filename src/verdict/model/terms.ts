@@ -21,6 +21,8 @@ export interface Term {
   /** The longest that it runs with these settings. Negative for a time in which the old leader still takes writes. */
   longestMs: (config: EffectiveConfig) => number;
   track?: Track | undefined;
+  /** No setting gives its length, or it runs only now and then. A limit allows for it, and an estimate leaves it out. */
+  isAllowance?: true | undefined;
   /** A client that connects to the nodes themselves does not wait for it. */
   isOfRouter?: true | undefined;
   /** At worst it never ends, whatever the timers. `longestMs` is its length where it does. */

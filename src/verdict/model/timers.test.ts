@@ -5,7 +5,7 @@ import { askWorstCase, timeOutage, type Timing } from '../judge/testing/timed-ou
 import { summarizeOutage } from '../measure/outage/record.js';
 import { predict } from './predictions.js';
 import { sumTerms } from './terms.js';
-import { listFailoverTimers, sumTimers } from './timers.js';
+import { listEstimatedTerms } from './failures.js';
 
 function measure(config: Timing['config']) {
   const { facts, predictions, routeOutages } = analyse(askWorstCase(600_000), timeOutage({ config }).events());
@@ -14,16 +14,19 @@ function measure(config: Timing['config']) {
 }
 
 const STRICT = { synchronousMode: true, synchronousModeStrict: true };
+const QUORUM = { synchronousMode: true, quorumCommit: true };
 
 it.each([
   [{}, 38_500],
   [{ patroni: STRICT }, 48_000],
   [{ patroni: { ...STRICT, loopWaitMs: 5000 } }, 48_000],
+  // The remaining standby may have asked too early, and then pauses for 5 s. HAProxy's checks run beside that.
+  [{ patroni: QUORUM, haproxy: { downinterMs: 500, fastinterMs: 500 } }, 38_000],
   [{ patroni: { raceBackoffMs: 1000 } }, 58_500],
   [{ haproxy: { fall: 9, timeoutCheckMs: 3000 } }, 54_000],
 ])('with %j the estimate is %i ms, a run finds the same, and the prediction allows for it', (config, ms) => {
   const { input, record } = measure(config);
-  expect(sumTimers(input, ...listFailoverTimers(input))).toBe(ms);
+  expect(sumTerms(listEstimatedTerms(input), input.config)).toBe(ms);
   // The run has 0.3 s of work beside its timers.
   expect(Math.abs(summarizeOutage(record).worstMs - ms)).toBeLessThanOrEqual(300);
   expect(predict({ ...input, writePacingMs: 0, members: 3 }).outage.maxMs).toBeGreaterThanOrEqual(ms);

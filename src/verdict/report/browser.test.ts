@@ -151,7 +151,7 @@ describe.skipIf(lacksChromium())('report.html in a browser', () => {
     expect(await row.locator('svg title').first().textContent()).toContain('T3 at 27.400 s ± 12 ms by etcd-watch');
     await row.focus();
     expect(await tip.isVisible()).toBe(true);
-    expect(await tip.textContent()).toContain('Rule: ttl');
+    expect(await tip.textContent()).toContain('Seen: T0');
     await page.keyboard.press('Tab');
     expect(await tip.isVisible()).toBe(false);
     expect(await page.locator('.waterfall .row', { hasText: 'election' }).locator('.tip').isVisible()).toBe(true);

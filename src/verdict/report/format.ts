@@ -202,14 +202,6 @@ export function phaseBounds({ measuredMs, uncertaintyMs }: PhaseTiming): Duratio
   return { minMs: measuredMs - uncertaintyMs, maxMs: measuredMs + uncertaintyMs };
 }
 
-/** Whether a phase lies in its predicted range, given its uncertainty; null without a range. */
-export function asPredicted(phase: PhaseTiming, between = phaseBounds(phase)): 'inside' | 'shorter' | 'longer' | null {
-  if (phase.predictedMinMs === null && phase.predictedMaxMs === null) return null;
-  if (between.maxMs < (phase.predictedMinMs ?? 0)) return 'shorter';
-  if (between.minMs > (phase.predictedMaxMs ?? Infinity)) return 'longer';
-  return 'inside';
-}
-
 /** One outage: "none", "20.7 s" or "not measured". */
 export function formatOutage(ms: number | null): string {
   if (ms === null) return 'not measured';

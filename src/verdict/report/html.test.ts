@@ -60,16 +60,11 @@ describe('html', () => {
     expect(page(exampleRun())).not.toContain('id="check-');
   });
 
-  test('a hazard and a phase outside its bounds are told plainly, and only then', () => {
+  test('a hazard is told plainly, and only then', () => {
     const { result, events } = exampleRun();
-    expect(page({ result, events })).not.toMatch(/Known hazard|than predicted/);
-    const { detection } = result.timings.phases;
-    if (!detection) throw new Error('the example has no detection');
-    const late = { ...detection, measuredMs: 24_000 };
-    const timings = { ...result.timings, phases: { ...result.timings.phases, detection: late } };
-    const text = page({ result: { ...result, timings, hazard: 'A frozen leader goes on writing.' }, events });
+    expect(page({ result, events })).not.toMatch(/Known hazard/);
+    const text = page({ result: { ...result, hazard: 'A frozen leader goes on writing.' }, events });
     expect(text).toContain('A frozen leader goes on writing.');
-    expect(text).toMatch(/wait for the leader key took 24\.0 s, 3\.50 s more [^<]* 18\.0 – 20\.5 s/);
   });
 
   test('has the shortest safe timers with their cost', () => {

@@ -1,9 +1,7 @@
-import type { DurationRange } from '../../core/units.js';
 import type { RunResult } from '../explain/run-result.js';
-import { numbers, onPage, soft, strong, type Block, type Section, type Span } from './document/model.js';
+import { numbers, onPage, soft, strong, type Block, type Section } from './document/model.js';
 import { linkEvents, type Shown } from './evidence.js';
-import { duration, MILESTONE_LABELS, moment, PHASE_LABELS, PHASE_NAMES, phaseBounds, range } from './format.js';
-import { hasRanges } from './omit-model.js';
+import { duration, MILESTONE_LABELS, moment, PHASE_LABELS, PHASE_NAMES } from './format.js';
 import { listFixRows } from './result/fixes.js';
 import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
 import { milestonesSeen, phasesSeen } from './shape/milestones-and-phases.js';
@@ -16,7 +14,7 @@ import { overlapMs } from '../../core/interval.js';
 import { findLoadWorstCase } from '../explain/load-outages.js';
 import { listRecords } from '../explain/outage-end.js';
 
-/** The phases of each failover beside their predictions, and what shorter timers would gain. */
+/** The phases of each failover, and what shorter timers would gain. */
 export function phasesSection(result: RunResult): Section {
   const failovers = forEachFailover(result, (timings) => {
     const open = { isOutageOpen: isOutageOpen(result, timings), phases: listHealedPhases(result, timings) };
@@ -24,7 +22,6 @@ export function phasesSection(result: RunResult): Section {
       waterfall(timings, { limitMs: result.limitsMs?.writeOutage, worstMs: findWorstMs(result, timings) }, open),
       { draw: (width, colors) => phaseLines(timings, width, colors, open.phases) },
       { only: ['markdown'], blocks: tabulatePhases(timings, open.phases) },
-      !open.isOutageOpen && listDeviations(timings),
     ];
   });
   const blocks = [failovers, soft(describeOmittedFailovers(result)), describeQuickest(result)];
@@ -45,37 +42,12 @@ function forEachFailover(result: RunResult, describe: (timings: FailoverTimings)
 }
 
 function tabulatePhases(timings: FailoverTimings, healed: readonly PhaseName[]): Block {
-  const isPredicted = hasRanges(timings);
-  const cells = phasesSeen(timings).map(({ name, measuredMs, predictedMinMs, predictedMaxMs }) => [
+  const cells = phasesSeen(timings).map(({ name, measuredMs }) => [
     PHASE_NAMES[name],
     PHASE_LABELS[name],
     formatLength(measuredMs, healed.includes(name)),
-    ...(isPredicted ? [range(predictedMinMs, predictedMaxMs)] : []),
   ]);
-  return { columns: ['phase', '', 'measured', ...(isPredicted ? ['predicted'] : [])], cells };
-}
-
-/** Every duration that the settings do not explain. */
-function listDeviations(timings: FailoverTimings): Block {
-  const { writeOutageMs: ms, writeOutageBetween: between, writeOutagePredicted: predicted } = timings;
-  const ofOutage = ms && predicted && describeDeviation(ms, between ?? { minMs: ms, maxMs: ms }, predicted);
-  const ofPhases = phasesSeen(timings).map((phase) => {
-    const { name, measuredMs, predictedMinMs: min, predictedMaxMs: max, rule } = phase;
-    const took = describeDeviation(measuredMs, phaseBounds(phase), { minMs: min ?? -Infinity, maxMs: max ?? Infinity });
-    return took !== null && warn(`The ${PHASE_NAMES[name]} ${took}: ${range(min, max)} (${rule}).`);
-  });
-  return [ofOutage ? warn(`The write outage ${ofOutage} from the settings in force.`) : false, ofPhases];
-}
-
-function warn(text: string): Span {
-  return { text, style: 'callout', tone: 'inconclusive' };
-}
-
-/** "took 24.0 s, 3.10 s more than predicted"; null within the predicted range. */
-function describeDeviation(ms: number, between: DurationRange, predicted: DurationRange): string | null {
-  const took = `took ${duration(ms)}`;
-  if (between.minMs > predicted.maxMs) return `${took}, ${duration(ms - predicted.maxMs)} more than predicted`;
-  return between.maxMs < predicted.minMs ? `${took}, ${duration(predicted.minMs - ms)} less than predicted` : null;
+  return { columns: ['phase', '', 'measured'], cells };
 }
 
 function describeQuickest({ timings: { quickest } }: RunResult): Block {

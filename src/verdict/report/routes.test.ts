@@ -37,7 +37,7 @@ describe('the table of routes', () => {
       '2,110 ECONNREFUSED',
       '0',
     ]);
-    expect(haproxy?.slice(7)).toEqual(['0', '600 ms (≤ 2.50 s)', 'none', '0', '–', '0.0 ms', '0 (0/s)']);
+    expect(haproxy?.slice(7)).toEqual(['0', '600 ms', 'none', '0', '–', '0.0 ms', '0 (0/s)']);
   });
 
   test('says "at least" of reads that only the heal has brought back, on each route', () => {

@@ -59,7 +59,7 @@ export function routeRows(result: RunResult): string[][] {
 const ROUTES_NOTE =
   'All routes saw the same failover on the same clock; each difference is to the best route. “After T6”: the time ' +
   'from the end of recovery on the new leader to the first write on it. “Still hung”: sessions without an answer a ' +
-  'minute after the fault, or at the end. “Routing”: T6 → T7; a bound in brackets follows from the route’s health checks. ' +
+  'minute after the fault, or at the end. “Routing”: T6 → T7. ' +
   '“Stale reads”: reads that missed a write acknowledged over a second earlier. “To open”: the time to open a ' +
   'session before the fault. “Added”: extra write latency over a direct connection. “New sessions”: sessions that ' +
   'the writers opened on the new leader in ten seconds, and in the busiest second.';
@@ -69,7 +69,7 @@ function measuredCells(route: RouteOutcome, areReadsOpen: boolean): string[] {
   const { stillHung, routing, readOutageMs, reads, steady, newLeader } = route;
   return [
     stillHung ? count(stillHung.sessions) : '–',
-    routing ? duration(routing.measuredMs) + formatUpTo(routing.predictedMaxMs) : '–',
+    routing ? duration(routing.measuredMs) : '–',
     readOutageMs === undefined ? '–' : formatReads(readOutageMs, areReadsOpen),
     reads ? count(reads.stale) : '–',
     tenths(steady?.openMs),
@@ -81,10 +81,6 @@ function measuredCells(route: RouteOutcome, areReadsOpen: boolean): string[] {
 function formatReads(ms: number | null, isOpen: boolean): string {
   if (ms === null) return 'never back';
   return isOpen ? formatLength(ms, true) : formatOutage(ms);
-}
-
-function formatUpTo(ms: number | null): string {
-  return ms === null ? '' : ` (≤ ${duration(ms)})`;
 }
 
 function formatRouteOutage({ writeOutageMs, writes }: RouteOutcome, isOpen: boolean): string {

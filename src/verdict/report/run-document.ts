@@ -23,7 +23,6 @@ import {
   CHECK_MARK,
   moment,
 } from './format.js';
-import { omitModel } from './omit-model.js';
 import { Markup } from './html/escape.js';
 import { operations } from './html/operations.js';
 import { story } from './html/story.js';
@@ -102,7 +101,7 @@ export function describeRun(
     isMeasured,
   );
   const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
-  const result = isMeasured ? omitModel(relevant) : omitUnproven(relevant);
+  const result = isMeasured ? relevant : omitUnproven(relevant);
   const run = { result, events, beside, isMeasured, shown: collectEvidence(result, events) };
   const { verdict, scenario, title } = result;
   const isRepeatable = reproduce !== undefined && !result.testErrors && !result.isApplicationTest;

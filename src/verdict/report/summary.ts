@@ -5,7 +5,6 @@ import { joinGroups, toLines, type Screen } from './document/terminal.js';
 import type { ResultContext } from './result/context.js';
 import { command, copyable } from './result/lines.js';
 import { formatResult } from './result/result.js';
-import { omitModel } from './omit-model.js';
 import { routesSection } from './routes.js';
 import { describeRun, wasMeasured } from './run-document.js';
 import { shellQuoted } from '../../core/shell.js';
@@ -33,7 +32,7 @@ export function renderBriefSummary(
   const isMeasured = wasMeasured(result, events);
   const hasDrivers = result.clients?.some(({ service }) => !service) === true;
   const tables = isMeasured
-    ? [routesSection(omitModel(result)), hasDrivers && { title: 'Clients', blocks: tabulateClients(result) }]
+    ? [routesSection(result), hasDrivers && { title: 'Clients', blocks: tabulateClients(result) }]
     : [];
   const answer = formatResult(result, { ...options, report: locateReport(options) }, screen, isMeasured);
   return joinGroups([...tables.map((table) => toLines(table, screen)), [answer.trimEnd()]]);

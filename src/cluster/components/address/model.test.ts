@@ -1,23 +1,19 @@
 import { expect, it } from 'vitest';
 import type { EffectiveConfig } from '../../../history/events.js';
+import { predictRoutingMs } from '../../../verdict/model/predictions.js';
 import { ADDRESS_MODEL } from './model.js';
 
 const config = (differs: object) => ({ route: { name: 'lb', router: 'address' }, ...differs }) as EffectiveConfig;
 
 it("takes Patroni's usual checks for a proxy of which nothing is known", () => {
-  expect([ADDRESS_MODEL.routing(config({})).maxMs, ADDRESS_MODEL.attempt(config({}), 'gone').maxMs]).toEqual([
-    7000, 1000,
-  ]);
+  expect(predictRoutingMs(config({}))).toBe(7000 + 2000);
 });
 
 it('goes by the checks of an HAProxy whose file was read, and by the silent hosts of a list', () => {
   const haproxy = { downinterMs: 5000, fastinterMs: 1000, rwRise: 3 };
   const route = { name: 'haproxy', router: 'address', hosts: 3, connectTimeoutMs: 2000 };
-  expect(ADDRESS_MODEL.routing(config({ haproxy })).maxMs).toBe(5000 + 2 * 1000 + 1000);
-  expect(ADDRESS_MODEL.attempt(config({ haproxy, route }), 'gone')).toEqual({
-    maxMs: 5000,
-    rule: '2 × connect_timeout 2 s + 1 s for an attempt that was under way',
-  });
+  expect(predictRoutingMs(config({ haproxy }))).toBe(5000 + 2 * 1000 + 2000);
+  expect(ADDRESS_MODEL.attemptMs?.(config({ haproxy, route }), 'gone')).toBe(2 * 2000);
 });
 
 it('may drop a leader whose Patroni is silent: at once, or after the checks of a known HAProxy', () => {

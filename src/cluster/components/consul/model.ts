@@ -1,4 +1,3 @@
-import { formatBound } from '../../../core/units.js';
 import type { DcsInForce } from '../../../history/effective-config.js';
 import type { DcsModel } from '../dcs.js';
 import type { ProcessModel } from '../process-model.js';
@@ -57,12 +56,7 @@ export const consulModel: DcsModel = {
      * Patroni renews it once a cycle, without health checks (`checks: []`), and has the key deleted with the session.
      * A new leader of Consul begins all timers anew (initializeSessionTimers).
      */
-    expiry: ({ ttlMs }) => ({
-      minMs: ttlMs,
-      maxMs: ttlMs + SESSION_END_MS,
-      soonest: '',
-      latest: ` + 0.5 s (Consul ends a session after 2 × its TTL, which is ttl / 2)`,
-    }),
+    expiry: ({ ttlMs }) => ({ minMs: ttlMs, maxMs: ttlMs + SESSION_END_MS }),
     /**
      * The read of the cluster's keys begins a cycle, and the leader demotes itself when its retries end (ha.py). An
      * attempt takes up to retry_timeout / 3 (set_read_timeout); none begins after retry_timeout, and none where the
@@ -73,16 +67,10 @@ export const consulModel: DcsModel = {
       const attemptMs = retryTimeoutMs / 3;
       const minMs = loopWaitMs + 2 * attemptMs;
       const maxMs = Math.max(loopWaitMs, 2 * attemptMs) + 4 * attemptMs;
-      const rule =
-        `${formatBound(minMs)} (loop_wait + ⅔ of retry_timeout) … ${formatBound(maxMs)} ` +
-        `(4⁄3, when the last attempt begins just before the deadline)`;
-      return { minMs, maxMs, rule };
+      return { minMs, maxMs };
     },
     /** Measured with a loop_wait of 10 s: three switchovers, each within 2.2 s (consul-switchover-sync). */
-    notice: () => ({
-      maxMs: UNWATCHED_MS,
-      rule: '1 s (Patroni does not watch Consul in the last second of a cycle)',
-    }),
+    noticeMs: () => UNWATCHED_MS,
     election: electionMs,
     electionSetting: 'raft_multiplier',
     // A new leader begins the timers of all sessions anew (consul: session_ttl.go, initializeSessionTimers).

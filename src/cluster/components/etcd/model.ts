@@ -1,4 +1,3 @@
-import { formatBound } from '../../../core/units.js';
 import type { DcsModel } from '../dcs.js';
 import { etcdTls } from './tls.js';
 
@@ -38,9 +37,7 @@ export const etcdModel: DcsModel = {
   timing: {
     expiry: ({ ttlMs }, dcs) => {
       const ms = dcs?.lacksLeases ? ttlMs : leaseMs(ttlMs, dcs?.electionMs);
-      const raised = ms > ttlMs ? ` (etcd grants ${formatBound(ms)}: 1.5 × its election timeout)` : '';
-      const latest = `${raised} + 0.5 s (etcd's scan for expired leases)`;
-      return { minMs: ms, maxMs: ms + EXPIRY_SCAN_MS, soonest: raised, latest };
+      return { minMs: ms, maxMs: ms + EXPIRY_SCAN_MS };
     },
     /**
      * - Soonest: the next renewal fails, after the request and one for the list of etcd's members. The open connection
@@ -54,16 +51,13 @@ export const etcdModel: DcsModel = {
     demotion: ({ loopWaitMs, retryTimeoutMs }, members) => {
       const minMs = loopWaitMs + soonestFailureMs(retryTimeoutMs, members);
       const maxMs = Math.max(loopWaitMs, retryTimeoutMs / members) + 3 * retryTimeoutMs;
-      const rule =
-        `${formatBound(minMs)} (loop_wait + the attempts of one renewal) … ${formatBound(maxMs)} ` +
-        `(3 × retry_timeout, in the middle of a cycle)`;
-      return { minMs, maxMs, rule };
+      return { minMs, maxMs };
     },
     /**
      * A watch on all keys of the cluster wakes Patroni, whether the leader key was deleted or has expired
      * (dcs/etcd3.py, _process_event; since 2.0). See docs/reference/findings.md#election-delay.
      */
-    notice: () => ({ maxMs: 0, rule: '' }),
+    noticeMs: () => 0,
     /** A member waits for 1 to 2 election time-outs, at random. */
     election: (dcs) => 2 * (dcs?.electionMs ?? DEFAULT_ELECTION_MS),
     electionSetting: 'election-timeout',

@@ -1,36 +1,15 @@
 import type { DurationRange } from '../../../core/units.js';
 import type { EffectiveConfig } from '../../../history/events.js';
-import { formatBound } from '../../../core/units.js';
-import type { Bound } from '../bound.js';
 import type { ProxyModel } from '../process-model.js';
 import type { RouterModel, RoutingPolicy } from '../router-model.js';
 import { acceptsLeaderOnly, passedBy } from './health-check.js';
 
 type HaproxyConfig = NonNullable<EffectiveConfig['haproxy']>;
 
-/** The total time that HAProxy's checks may take to be answered while Patroni promotes. */
-const CHECK_ANSWERS_MS = 1000;
-/** For an attempt to connect that is under way when HAProxy routes to the new leader. */
-const CLIENT_CONNECT_MS = 1000;
-
 /** @throws Error (a bug) for a configuration without HAProxy. */
 function settingsIn({ haproxy }: EffectiveConfig): HaproxyConfig {
   if (!haproxy) throw new Error('the configuration in force has no settings of HAProxy');
   return haproxy;
-}
-
-/** T6 → T7. At least 0: the check follows the lock, so HAProxy may see the new leader from T4 on. */
-function routing(config: EffectiveConfig): Bound {
-  const settings = settingsIn(config);
-  const { downinterMs, fastinterMs, rwRise } = settings;
-  return {
-    minMs: 0,
-    maxMs: spreadPauses(settings, downinterMs + riseMs(config)).maxMs + CHECK_ANSWERS_MS,
-    rule:
-      `0 (HAProxy's check follows the lock, which comes before the promotion) … ` +
-      `downinter ${formatBound(downinterMs)} + (rise ${rwRise} − 1) × fastinter ${formatBound(fastinterMs)}` +
-      `${describeSpread(settings)} + 1 s for the answers`,
-  };
 }
 
 type Spread = Pick<HaproxyConfig, 'spreadPercent'>;
@@ -39,10 +18,6 @@ type Spread = Pick<HaproxyConfig, 'spreadPercent'>;
 function spreadPauses({ spreadPercent = 0 }: Spread, pausesMs: number): DurationRange {
   const spreadMs = (pausesMs * spreadPercent) / 100;
   return { minMs: pausesMs - spreadMs, maxMs: pausesMs + spreadMs };
-}
-
-function describeSpread({ spreadPercent }: Spread): string {
-  return spreadPercent === undefined ? '' : ` + ${spreadPercent} % of each pause for spread-checks`;
 }
 
 /** How long a server that was down takes from its first successful check to UP. */
@@ -86,14 +61,8 @@ export function unansweredCheckMs({
   return hasTimeoutCheck ? Math.min(interMs, timeoutConnectMs) : interMs;
 }
 
-function untilDropped({ haproxy }: EffectiveConfig, isFrozen: boolean): Bound | undefined {
-  if (!haproxy) return undefined;
-  const { interMs, fastinterMs, fall, timeoutCheckMs } = haproxy;
-  const checkMs = isFrozen ? timeoutCheckMs : unansweredCheckMs(haproxy);
-  const rule =
-    `inter ${formatBound(interMs)} + fall ${fall} × ${formatBound(checkMs)} for a check to time out + ` +
-    `(fall − 1) × fastinter ${formatBound(fastinterMs)}${describeSpread(haproxy)}`;
-  return { ...fallingMs(haproxy, checkMs), rule };
+function untilDropped({ haproxy }: EffectiveConfig, isFrozen: boolean): DurationRange | undefined {
+  return haproxy && fallingMs(haproxy, isFrozen ? haproxy.timeoutCheckMs : unansweredCheckMs(haproxy));
 }
 
 /**
@@ -117,7 +86,6 @@ export const HAPROXY_MODEL: RouterModel = {
   title: 'HAProxy',
   hasView: true,
   endsSessions: true,
-  routing,
   leastRoutingMs: (config) =>
     acceptsLeaderOnly(settingsIn(config).rwCheck) ? spreadPauses(settingsIn(config), riseMs(config)).minMs : 0,
   polling: (config) =>
@@ -131,7 +99,6 @@ export const HAPROXY_MODEL: RouterModel = {
   untilGivenUp,
   untilDropped,
   noticeMs,
-  attempt: () => ({ maxMs: CLIENT_CONNECT_MS, rule: '1 s for an attempt that was under way' }),
   writePolicy: (config) => policyOf(settingsIn(config).rwCheck),
   readPolicy: (config) => policyOf(settingsIn(config).roCheck),
   describeEndpoint: (port) => `port ${port}`,

@@ -1,6 +1,4 @@
 import type { EffectiveConfig } from '../../../history/events.js';
-import { formatBound } from '../../../core/units.js';
-import type { Bound } from '../bound.js';
 import { predictMasterDownMs } from '../keepalived/master-down.js';
 import { leaderModel, vipMs } from '../vip/leader-model.js';
 
@@ -12,29 +10,12 @@ const CHECK_ANSWERS_MS = 1000;
 /** A history does not say which version of VRRP ran, and a twin has the user's. So the bounds allow for both. */
 const VRRP_VERSION = { soonest: 2, latest: 3 };
 
-/**
- * T6 → T7. The check asks Patroni for `/primary`, which follows the lock, so it may pass before the promotion. Then the
- * node is a backup that hears no other, and takes the address.
- */
-function routing(config: EffectiveConfig): Bound {
-  const advertIntMs = vipMs(config, 'advertIntMs');
-  const checkIntervalMs = vipMs(config, 'checkIntervalMs');
-  const silenceMs = predictMasterDownMs(advertIntMs, PRIORITY, VRRP_VERSION.latest);
-  return {
-    minMs: 0,
-    maxMs: checkIntervalMs + CHECK_ANSWERS_MS + silenceMs,
-    rule:
-      `0 (the check follows the lock) … interval ${formatBound(checkIntervalMs)} + 1 s for the answer + ` +
-      `3 × advert_int ${formatBound(advertIntMs)} + skew ${formatBound(silenceMs - 3 * advertIntMs)}`,
-  };
-}
-
 function noticeMs(config: EffectiveConfig): number {
   return vipMs(config, 'checkIntervalMs') + CHECK_ANSWERS_MS;
 }
 
 /** keepalived on the PostgreSQL nodes: without a good answer of Patroni a node has no part in the election. */
-export const KEEPALIVED_LEADER_MODEL = leaderModel('keepalived on the leader', routing, {
+export const KEEPALIVED_LEADER_MODEL = leaderModel('keepalived on the leader', {
   leastRoutingMs: (config) => predictMasterDownMs(vipMs(config, 'advertIntMs'), PRIORITY, VRRP_VERSION.soonest),
   untilGivenUp: (config) => ({ minMs: 0, maxMs: noticeMs(config) }),
   noticeMs,

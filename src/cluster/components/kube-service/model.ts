@@ -1,7 +1,6 @@
-import { formatBound } from '../../../core/units.js';
 import { routeOf } from '../../../history/route.js';
 import { ADDRESS_MODEL } from '../address/model.js';
-import { withUsersPooler } from '../pgbouncer/model.js';
+import { findUsersRetryMs } from '../pgbouncer/model.js';
 import type { RouterModel } from '../router-model.js';
 
 /** kube-proxy writes its rules at most once a second (minSyncPeriod). Another second is for the EndpointSlice. */
@@ -13,15 +12,9 @@ export const SERVICE_MODEL: RouterModel = {
   title: 'the Service',
   keepsLastLeader: true,
   whyHangs: 'a Service ends no connection to a pod that has fallen silent',
-  routing: () => ({ minMs: 0, maxMs: FOLLOWS_MS, rule: '2 s taken for the Service to follow' }),
+  assumedMs: FOLLOWS_MS,
   untilGivenUp: () => ({ minMs: Number.POSITIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY }),
   noticeMs: () => FOLLOWS_MS,
-  attempt: (config, mode) => {
-    const { connectTimeoutMs = 0 } = routeOf(config);
-    const own = {
-      maxMs: connectTimeoutMs,
-      rule: `connect_timeout ${formatBound(connectTimeoutMs)} for an attempt at the old pod`,
-    };
-    return withUsersPooler(own, config, mode);
-  },
+  // An attempt at the old pod runs into its timeout.
+  attemptMs: (config, mode) => (routeOf(config).connectTimeoutMs ?? 0) + findUsersRetryMs(config, mode),
 };

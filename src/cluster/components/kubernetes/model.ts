@@ -1,4 +1,3 @@
-import { formatBound } from '../../../core/units.js';
 import type { DcsModel } from '../dcs.js';
 
 /** A replica sleeps this much longer than loop_wait (`watch`). */
@@ -19,7 +18,7 @@ export const kubernetesModel: DcsModel = {
   errors: /KubernetesError|Kubernetes API is not responding|ObjectCache\.run|K8sConnectionFailed/,
   timing: {
     /** Nothing expires in Kubernetes. Each replica takes the key for gone when it has seen no renewal for ttl. */
-    expiry: ({ ttlMs }) => ({ minMs: ttlMs, maxMs: ttlMs, soonest: '', latest: '' }),
+    expiry: ({ ttlMs }) => ({ minMs: ttlMs, maxMs: ttlMs }),
     /**
      * The keys are read from a cache, so only writes fail. The renewal has retry_timeout. Before it, the write of the
      * member and, with bypass_api_service, the read of the API's addresses may take as long.
@@ -27,18 +26,9 @@ export const kubernetesModel: DcsModel = {
     demotion: ({ loopWaitMs, retryTimeoutMs }) => {
       const minMs = loopWaitMs + Math.max(retryTimeoutMs / 2, retryTimeoutMs - UNUSED_MS);
       const maxMs = Math.max(loopWaitMs, retryTimeoutMs) + 3 * retryTimeoutMs;
-      const rule =
-        `${formatBound(minMs)} (loop_wait + the attempts of one renewal) … ${formatBound(maxMs)} ` +
-        `(3 × retry_timeout, in the middle of a cycle)`;
-      return { minMs, maxMs, rule };
+      return { minMs, maxMs };
     },
     /** A key that is given up wakes the replicas. An expiry is no event. */
-    notice: (loopWaitMs, hasExpired) =>
-      hasExpired
-        ? {
-            maxMs: loopWaitMs + LONGER_SLEEP_MS,
-            rule: `loop_wait ${formatBound(loopWaitMs)} + 0.5 s (an expiry in Kubernetes wakes no replica)`,
-          }
-        : { maxMs: 0, rule: '' },
+    noticeMs: (loopWaitMs, hasExpired) => (hasExpired ? loopWaitMs + LONGER_SLEEP_MS : 0),
   },
 };

@@ -1,6 +1,5 @@
 import type { EffectiveConfig } from '../../../history/events.js';
 import type { FailureMode } from '../../../history/failure-mode.js';
-import { formatBound } from '../../../core/units.js';
 import { HAPROXY_MODEL } from '../haproxy/model.js';
 import { KEEPALIVED_MODEL } from '../keepalived/model.js';
 import { KEEPALIVED_LEADER_MODEL } from '../keepalived-leader/model.js';
@@ -11,12 +10,8 @@ import { VIP_MANAGER_HAPROXY_MODEL, VIP_MANAGER_MODEL } from '../vip-manager/mod
 import { routeOf } from '../../../history/route.js';
 
 type PgbouncerConfig = NonNullable<EffectiveConfig['pgbouncer']>;
-type Attempt = ReturnType<RouterModel['attempt']>;
 
 export const DEFAULT_LOGIN_RETRY_MS = 15_000;
-
-/** PgBouncer's janitor opens connections for waiting clients every third of a second; the rest is for the answers. */
-const RELAUNCH_MS = 1000;
 
 /** @throws Error (a bug) for a configuration without PgBouncer. */
 function settingsIn({ pgbouncer }: EffectiveConfig): PgbouncerConfig {
@@ -24,23 +19,11 @@ function settingsIn({ pgbouncer }: EffectiveConfig): PgbouncerConfig {
   return pgbouncer;
 }
 
-/**
- * After a failed connection PgBouncer tries no other until server_login_retry has passed since that one began, and
- * refuses clients meanwhile (objects.c, launch_new_connection and check_fast_fail).
- */
-function retry({ serverLoginRetryMs }: Pick<PgbouncerConfig, 'serverLoginRetryMs'>): Attempt {
-  return {
-    maxMs: serverLoginRetryMs + RELAUNCH_MS,
-    rule: `server_login_retry ${formatBound(serverLoginRetryMs)} + 1 s for PgBouncer to try again`,
-  };
-}
-
-/** An attempt on a route of a user's cluster. The pooler of a new leader has had no failed connection. */
-export function withUsersPooler(attempt: Attempt, { pooler }: EffectiveConfig, mode: FailureMode): Attempt {
-  if (!pooler || (!pooler.isCentral && mode !== 'crash-in-place')) return attempt;
-  const own = retry({ serverLoginRetryMs: pooler.loginRetryMs ?? DEFAULT_LOGIN_RETRY_MS });
-  const assumed = pooler.loginRetryMs === undefined ? ' (its default: the pooler was not read)' : '';
-  return { maxMs: attempt.maxMs + own.maxMs, rule: `${attempt.rule} + ${own.rule}${assumed}` };
+/** The pause of the pooler on a route of a user's cluster. That of a new leader has had no failed connection. */
+export function findUsersRetryMs({ pooler }: EffectiveConfig, mode: FailureMode): number {
+  return pooler && (pooler.isCentral || mode === 'crash-in-place')
+    ? (pooler.loginRetryMs ?? DEFAULT_LOGIN_RETRY_MS)
+    : 0;
 }
 
 /**
@@ -51,11 +34,10 @@ function beforePgbouncer(model: RouterModel): RouterModel {
   return {
     ...model,
     title: `${model.title} and PgBouncer`,
-    attempt: (config, mode) => {
-      const attempt = model.attempt(config, mode);
-      if (mode !== 'crash-in-place' && !settingsIn(config).host.includes(',')) return attempt;
-      const own = retry(settingsIn(config));
-      return { maxMs: attempt.maxMs + own.maxMs, rule: `${attempt.rule} + ${own.rule}` };
+    attemptMs: (config, mode) => {
+      const { host, serverLoginRetryMs } = settingsIn(config);
+      const hasFailed = mode === 'crash-in-place' || host.includes(',');
+      return (model.attemptMs?.(config, mode) ?? 0) + (hasFailed ? serverLoginRetryMs : 0);
     },
   };
 }
@@ -76,7 +58,10 @@ export const VIP_MANAGER_PGBOUNCER_MODEL = beforePgbouncer(VIP_MANAGER_MODEL);
 /** A client with the list of the PgBouncers. */
 export const LIBPQ_PGBOUNCER_MODEL = beforePgbouncer(LIBPQ_MODEL);
 
-/** The timers of a router with a PgBouncer in front of it. */
+/**
+ * The timers of a router with a PgBouncer in front of it. After a failed connection, PgBouncer refuses clients until
+ * server_login_retry has passed since that one began (objects.c, launch_new_connection and check_fast_fail).
+ */
 export function addRetry(polling: Polling | undefined, retryMs: number | undefined): Polling | undefined {
   return polling && { ...polling, retryMs };
 }
@@ -96,7 +81,6 @@ export const PGBOUNCER_HAPROXY_MODEL: RouterModel = {
       : HAPROXY_MODEL.readPolicy(config),
   routedBy: (config) => settingsIn(config).host,
   polling: (config) => addRetry(HAPROXY_MODEL.polling?.(config), settingsIn(config).serverLoginRetryMs),
-  attempt: (config) => retry(settingsIn(config)),
   describeEndpoint: database,
 };
 
@@ -104,12 +88,10 @@ export const PGBOUNCER_HAPROXY_MODEL: RouterModel = {
 export const PGBOUNCER_ADDRESS_MODEL: RouterModel = {
   ...KEEPALIVED_LEADER_MODEL,
   title: 'PgBouncer before a virtual IP',
-  routing: (config) => moverOf(config).routing(config),
   leastRoutingMs: () => 0,
   polling: (config) => addRetry(moverOf(config).polling?.(config), settingsIn(config).serverLoginRetryMs),
   untilGivenUp: (config, rest) => moverOf(config).untilGivenUp(config, rest),
   noticeMs: (config) => moverOf(config).noticeMs(config),
-  attempt: (config) => retry(settingsIn(config)),
   describeEndpoint: database,
 };
 
@@ -118,15 +100,9 @@ function moverOf({ vip }: EffectiveConfig): RouterModel {
 }
 
 /** The clients of a host that is silent: PgBouncer tries the hosts in turn, one connection at a time. */
-function overHosts(config: EffectiveConfig): { maxMs: number; rule: string } {
+function overHosts(config: EffectiveConfig): number {
   const { host, serverConnectTimeoutMs, serverLoginRetryMs } = settingsIn(config);
-  const others = host.split(',').length - 1;
-  return {
-    maxMs: others * Math.max(serverConnectTimeoutMs, serverLoginRetryMs) + RELAUNCH_MS,
-    rule:
-      `${others} × (the longer of server_connect_timeout ${formatBound(serverConnectTimeoutMs)} and server_login_retry ` +
-      `${formatBound(serverLoginRetryMs)}) for hosts before the leader + 1 s for PgBouncer to try again`,
-  };
+  return (host.split(',').length - 1) * Math.max(serverConnectTimeoutMs, serverLoginRetryMs);
 }
 
 function anyHost(config: EffectiveConfig): RoutingPolicy {
@@ -143,11 +119,9 @@ export const PGBOUNCER_HOSTS_MODEL: RouterModel = {
   title: 'PgBouncer with a list of hosts',
   hasView: false,
   endsSessions: false,
-  routing: () => ({ minMs: 0, maxMs: 0, rule: 'none: PgBouncer does not ask which host is the primary' }),
-  leastRoutingMs: () => 0,
   untilGivenUp: () => NEVER,
   noticeMs: () => 0,
-  attempt: overHosts,
+  attemptMs: overHosts,
   writePolicy: anyHost,
   readPolicy: anyHost,
   describeEndpoint: database,

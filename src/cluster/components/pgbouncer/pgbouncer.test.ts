@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { EffectiveConfig } from '../../../history/events.js';
 import type { FailureMode } from '../../../history/failure-mode.js';
 import { CONFIG } from '../../../verdict/judge/testing/example-stack.js';
+import { predictRoutingMs } from '../../../verdict/model/predictions.js';
 import { loadTopology } from '../../topology/topology.js';
 import { HAPROXY_MODEL } from '../haproxy/model.js';
 import { KEEPALIVED_MODEL } from '../keepalived/model.js';
@@ -40,33 +41,31 @@ describe('the models', () => {
     ['a list of hosts', LIBPQ_MODEL, LIBPQ_PGBOUNCER_MODEL],
   ])('behind %s: a client waits for the next attempt at a PostgreSQL that was down', (_what, plain, pooled) => {
     const addedMs = (mode: FailureMode, settings = {}) =>
-      pooled.attempt(config(settings), mode).maxMs - plain.attempt(config(settings), mode).maxMs;
-    expect(addedMs('crash-in-place')).toBe(15_000 + 1000);
-    expect(addedMs('crash-in-place', { serverLoginRetryMs: 1000 })).toBe(2000);
+      pooled.attemptMs(config(settings), mode) - (plain.attemptMs?.(config(settings), mode) ?? 0);
+    expect(addedMs('crash-in-place')).toBe(15_000);
+    expect(addedMs('crash-in-place', { serverLoginRetryMs: 1000 })).toBe(1000);
     // The PgBouncer of the new leader has only failed to connect if it has the old one among its hosts.
     expect(addedMs('gone')).toBe(0);
-    expect(addedMs('switchover', { host: 'patroni1,patroni2' })).toBe(16_000);
-    expect(pooled.routing(config())).toEqual(plain.routing(config()));
+    expect(addedMs('switchover', { host: 'patroni1,patroni2' })).toBe(15_000);
+    expect(pooled.polling?.(config())).toEqual(plain.polling?.(config()));
   });
 
   it('know of the PgBouncer in the topology reference', async () => {
     const { routes } = await loadTopology('reference');
     const route = { name: 'vip', router: routes['vip']?.router ?? '', write: '', read: '' };
-    expect(routerModelOf({ route }).attempt(config(), 'crash-in-place').rule).toContain('server_login_retry 15 s');
+    expect(routerModelOf({ route }).attemptMs?.(config(), 'crash-in-place')).toBe(15_000);
   });
 
   it("before HAProxy: HAProxy's routing comes first, then that pause", () => {
-    const { maxMs, rule } = PGBOUNCER_HAPROXY_MODEL.attempt(config(), 'gone');
-    expect(PGBOUNCER_HAPROXY_MODEL.routing(config())).toEqual(HAPROXY_MODEL.routing(config()));
-    expect(maxMs).toBe(16_000);
-    expect(rule).toContain('server_login_retry 15 s');
+    const route = { name: 'pooler', router: 'pgbouncer-haproxy', write: '', read: '' };
+    expect(predictRoutingMs({ ...config(), route })).toBe(predictRoutingMs(config()) + 15_000);
     expect(PGBOUNCER_HAPROXY_MODEL.hasView).toBe(false);
   });
 
   it('with a list of hosts: every other host may be tried before the leader, and none is refused', () => {
     const hosts = config({ host: 'a,b,c', serverConnectTimeoutMs: 2000, serverLoginRetryMs: 1000 });
     // server_login_retry counts from the start of an attempt, so it is over when that times out.
-    expect(PGBOUNCER_HOSTS_MODEL.attempt(hosts, 'gone').maxMs).toBe(2 * 2000 + 1000);
+    expect(PGBOUNCER_HOSTS_MODEL.attemptMs?.(hosts, 'gone')).toBe(2 * 2000);
     expect(PGBOUNCER_HOSTS_MODEL.writePolicy(hosts)).toEqual({
       text: 'host=a,b,c',
       leaderOnly: false,

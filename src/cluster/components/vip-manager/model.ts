@@ -1,24 +1,10 @@
 import type { EffectiveConfig } from '../../../history/events.js';
-import { formatBound } from '../../../core/units.js';
-import type { Bound } from '../bound.js';
 import { HAPROXY_MODEL } from '../haproxy/model.js';
 import type { Polling, RouterModel } from '../router-model.js';
 import { leaderModel, vipMs } from '../vip/leader-model.js';
 
 /** How long it waits for a change of the key, and takes to add the address (consul_leader_checker.go, 1.0.2). */
 const LOOK_MS = 1000;
-
-/** T6 → T7. It follows the leader key, which comes before the promotion. */
-function routing(config: EffectiveConfig): Bound {
-  const intervalMs = vipMs(config, 'vipManagerIntervalMs');
-  return {
-    minMs: 0,
-    maxMs: intervalMs + LOOK_MS,
-    rule:
-      `0 (it follows the leader key, which comes before the promotion) … interval ${formatBound(intervalMs)} ` +
-      '+ 1 s for its read of the key',
-  };
-}
 
 function polling(config: EffectiveConfig): Polling {
   return {
@@ -31,8 +17,7 @@ function polling(config: EffectiveConfig): Polling {
 }
 
 /** vip-manager on the PostgreSQL nodes: the one whose name is in the leader key has the address. */
-export const VIP_MANAGER_MODEL = leaderModel('vip-manager', routing, {
-  leastRoutingMs: () => 0,
+export const VIP_MANAGER_MODEL = leaderModel('vip-manager', {
   // It asks the DCS, not Patroni: the address moves with the leader key.
   untilGivenUp: () => ({ minMs: Number.POSITIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY }),
   noticeMs: (config) => vipMs(config, 'vipManagerIntervalMs') + LOOK_MS,
@@ -43,10 +28,6 @@ export const VIP_MANAGER_MODEL = leaderModel('vip-manager', routing, {
 export const VIP_MANAGER_HAPROXY_MODEL: RouterModel = {
   ...HAPROXY_MODEL,
   title: 'HAProxy behind vip-manager',
-  routing: (config) => {
-    const [address, proxy] = [routing(config), HAPROXY_MODEL.routing(config)];
-    return address.maxMs > proxy.maxMs ? address : proxy;
-  },
   polling: (config) => {
     const [address, proxy] = [polling(config), HAPROXY_MODEL.polling?.(config)];
     return proxy && proxy.intervalMs + proxy.confirmMs >= address.intervalMs ? proxy : address;

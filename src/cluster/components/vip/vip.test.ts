@@ -3,10 +3,9 @@ import { describe, expect, it } from 'vitest';
 import type { StackNetwork, StackNode } from '../cluster.js';
 import type { RoutedNodes } from '../router.js';
 import { keepalivedRouter } from '../keepalived/router.js';
+import { predictRoutingMs } from '../../../verdict/model/predictions.js';
 import { KEEPALIVED_LEADER_MODEL } from '../keepalived-leader/model.js';
-import { PATRONI_CALLBACK_MODEL } from '../patroni-callback/model.js';
 import type { EffectiveConfig } from '../../../history/events.js';
-import { VIP_MANAGER_MODEL } from '../vip-manager/model.js';
 import { readMove } from './log-lines.js';
 import { ownAddresses, requireBridgeAccess } from './bridge-access.js';
 
@@ -59,11 +58,11 @@ describe('the routing phase', () => {
   const vip = { advertIntMs: 2000, checkIntervalMs: 2000, weight: 2, gratuitousArp: true, vipManagerIntervalMs: 1000 };
   const config = { vip } as EffectiveConfig;
   it.each([
-    ['keepalived on the leader', KEEPALIVED_LEADER_MODEL, 2000 + 1000 + 6000 + 1218.75],
-    ['vip-manager', VIP_MANAGER_MODEL, 2000],
-    ['a callback', PATRONI_CALLBACK_MODEL, 1000],
-  ])('of %s has a bound by its own rule', (_name, model, maxMs) => {
-    expect(model.routing(config)).toMatchObject({ minMs: 0, maxMs });
+    ['keepalived-leader', 2000 + 6000 + 1218.75],
+    ['vip-manager', 1000],
+    ['patroni-callback', 1000],
+  ])('of %s has a bound by its own rule', (router, ms) => {
+    expect(predictRoutingMs({ ...config, route: { name: router, router, write: '', read: '' } })).toBe(ms + 2000);
   });
 
   it("of keepalived can be as short as VRRP 2's skew allows, which does not grow with advert_int", () => {

@@ -1,4 +1,3 @@
-import { formatBound } from '../../../core/units.js';
 import type { DcsModel } from '../dcs.js';
 import { isSince } from '../patroni/versions.js';
 
@@ -46,15 +45,7 @@ export const zookeeperModel: DcsModel = {
       const minMs = Math.min(ttlMs, LONGEST_SESSION_MS);
       // A user who has set a longer ttl may have raised the limit too.
       const grantedMs = dcs?.isUnread ? ttlMs : minMs;
-      const cap = ttlMs > minMs ? ' (ZooKeeper: 40 s at most by default)' : '';
-      return {
-        minMs,
-        maxMs: grantedMs + FORWARDED_MS + TICK_MS,
-        soonest: cap,
-        latest:
-          (grantedMs > minMs ? ' (if maxSessionTimeout allows it)' : cap) +
-          ' + 3 s (1.5 × tickTime: ZooKeeper ends sessions once a tick, and followers pass pings on twice a tick)',
-      };
+      return { minMs, maxMs: grantedMs + FORWARDED_MS + TICK_MS };
     },
     /**
      * - Soonest: kazoo reports the loss of its connection, which begins a cycle at once (_watcher). The read of the
@@ -67,18 +58,13 @@ export const zookeeperModel: DcsModel = {
       const readTimeoutMs = Math.max(loopWaitMs - 2000, 2000);
       const minMs = Math.max(0, retryTimeoutMs - LONGEST_PAUSE_MS);
       const maxMs = Math.max(loopWaitMs, 2000) + retryTimeoutMs + readTimeoutMs;
-      const rule =
-        `${formatBound(minMs)} (retry_timeout − the longest pause between two attempts) … ${formatBound(maxMs)} ` +
-        `(+ a cycle, and a last attempt of ${formatBound(readTimeoutMs)})`;
-      return { minMs, maxMs, rule };
+      return { minMs, maxMs };
     },
     /**
      * Patroni watches the leader key since 3.2. In 3.0 and 3.1 a replica can miss that a leader has given it away: its
      * watch on the folder ignores the folder's own events (cluster_watcher).
      */
-    notice: (loopWaitMs, _hasExpired, patroniVersion) =>
-      patroniVersion === undefined || isSince(patroniVersion, '3.2')
-        ? { maxMs: 0, rule: '' }
-        : { maxMs: loopWaitMs, rule: `loop_wait ${formatBound(loopWaitMs)} (before 3.2 a replica may sleep on)` },
+    noticeMs: (loopWaitMs, _hasExpired, patroniVersion) =>
+      patroniVersion === undefined || isSince(patroniVersion, '3.2') ? 0 : loopWaitMs,
   },
 };

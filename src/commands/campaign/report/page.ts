@@ -178,9 +178,6 @@ const OF_PARTS: Text = [
   ' has the whole of each phase, from the fault on.',
 ];
 
-/** A prediction is of the whole phase. It says nothing about a part that is shorter than that by more than this. */
-const SAME_MS = 500;
-
 /** The totals, the parts of the outage as the chart has them, and the rejoin. */
 function listStatistics(
   entry: Entry,
@@ -190,10 +187,11 @@ function listStatistics(
     all
       .filter(({ measure }) => measures.includes(measure))
       .map((one) => ({ ...one, name: MEASURE_LABELS[one.measure] }));
-  const parts = summarizeParts(entry).map(({ name, summary }) => {
-    const phase = all.find(({ measure, p50Ms }) => measure === name && p50Ms - summary.p50Ms <= SAME_MS);
-    return { ...summary, name: PART_LABELS[name], predicted: phase?.predicted ?? null };
-  });
+  const parts = summarizeParts(entry).map(({ name, summary }) => ({
+    ...summary,
+    name: PART_LABELS[name],
+    predicted: null,
+  }));
   return [...select('harmlessCut', 'writeOutage', 'downtime'), ...parts, ...select('rejoin')];
 }
 

@@ -40,11 +40,6 @@ const SEED = 42;
 /** A round that passed, with a write outage of this length, all but 3 s of it detection. */
 export function roundByHand(round: number, writeOutageMs: number | null, changes: Partial<Round> = {}): Round {
   const detectionMs = Math.max(0, (writeOutageMs ?? 0) - 3000);
-  const phase = (measuredMs: number, predictedMinMs: number, predictedMaxMs: number) => ({
-    measuredMs,
-    predictedMinMs,
-    predictedMaxMs,
-  });
   return {
     ...planRound({ seed: SEED, schedule: 'balanced' }, round),
     loopOffsetMs: 500,
@@ -60,9 +55,9 @@ export function roundByHand(round: number, writeOutageMs: number | null, changes
     writeOutageMs,
     writeOutagePredicted: { minMs: 20_000, maxMs: 27_000 },
     phases: {
-      detection: phase(detectionMs, 19_000, 20_500),
-      election: phase(2100, 0, 3000),
-      routing: phase(900, 0, 1500),
+      detection: { measuredMs: detectionMs },
+      election: { measuredMs: 2100 },
+      routing: { measuredMs: 900 },
     },
     lostWrites: 0,
     staleWrites: 0,

@@ -3,9 +3,7 @@ import type { Milestone, PhaseTiming } from '../../../verdict/measure/results.js
 import { compare, reportOf, summaryOf, type Measured } from './compare.js';
 
 const at = (atMs: number): Milestone => ({ atMs, source: 'test', uncertaintyMs: 0, event: 1 });
-const phase = (measuredMs: number): PhaseTiming => ({
-  ...{ measuredMs, uncertaintyMs: 0, predictedMinMs: null, predictedMaxMs: null, rule: '' },
-});
+const phase = (measuredMs: number): PhaseTiming => ({ measuredMs, uncertaintyMs: 0 });
 
 const run: Measured = {
   scenario: 'leader-kill',

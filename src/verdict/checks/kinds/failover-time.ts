@@ -1,6 +1,8 @@
 import { Comparison, isUpperLimit } from '../../../core/comparison.js';
 import { formatDuration, formatClusterOutage } from '../../../core/units.js';
 import type { Analysis } from '../../measure/analysis.js';
+import { listOutageTimers } from '../../model/failures.js';
+import { describeWork, listAwaitedWork } from '../../model/recovery-work.js';
 import { AWAITS_OLD_LEADER } from '../../model/strict-mode.js';
 import { boundedOutage } from '../../model/predictions.js';
 import { delayOfAbsence } from '../../measure/harness/delay.js';
@@ -231,8 +233,10 @@ function describeExpected({ scenario, predictions, outage: { neverEnded } }: Ana
   if (expectation === 'promised') return 'what the configuration promises';
   if (expectation !== 'predicted') return expectation.toString();
   if (!predictions) return 'predicted';
-  const { outage, awaitsOldLeader, measuredWork } = predictions;
-  const work = measuredWork === undefined ? '' : `, with ${measuredWork}`;
+  const { outage, mode } = predictions;
+  const awaitsOldLeader = listOutageTimers(predictions).includes('old-leader');
+  const awaited = listAwaitedWork(mode, predictions.work);
+  const work = awaited.length === 0 ? '' : `, with ${describeWork(awaited)}`;
   const bounded = boundedOutage(predictions);
   const most = bounded ? ` … ${formatDuration(bounded.maxMs)}` : ' at least';
   return `${formatDuration(outage.minMs)}${most} (predicted${work}${awaitsOldLeader ? `: ${AWAITS_OLD_LEADER}` : ''})`;

@@ -115,5 +115,5 @@ it("our figure for an outage gives way to what the user's timers and route expla
     const events = leaderKill({ config: { patroni: { ttlMs } } }).events();
     return checkOf(judge(await onUsersCluster('sync-leader-kill'), events), 'write-outage')?.expected;
   };
-  expect([await limitOf(20_000), await limitOf(60_000)]).toEqual(['< 37s', '< 77s']);
+  expect([await limitOf(20_000), await limitOf(60_000)]).toEqual(['< 35s', '< 75s']);
 });

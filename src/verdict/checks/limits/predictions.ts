@@ -1,8 +1,6 @@
-import { routerModelOf } from '../../../cluster/components/router-models.js';
 import { Comparison } from '../../../core/comparison.js';
 import { Duration } from '../../../core/duration.js';
 import { formatBound } from '../../../core/units.js';
-import type { EffectiveConfig } from '../../../history/events.js';
 import type { Departure } from '../../../scenario/file/built-in-schema.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import { listFaults } from '../../../scenario/file/steps.js';
@@ -10,7 +8,7 @@ import { configurationOfRun } from '../../measure/cluster/configuration.js';
 import { whyPostgresEnds } from '../../measure/cluster/supervisor.js';
 import type { Facts } from '../../measure/events/facts.js';
 import { injectionsOf } from '../../measure/events/injections.js';
-import { failoverLimitMs } from '../../measure/outage/promised-outage.js';
+import { predictRoutingMs } from '../../model/predictions.js';
 import type { Replacement } from './limit.js';
 
 /** The limits of a built-in scenario that follow from another configuration. */
@@ -32,17 +30,12 @@ export function predictOutage(scenario: Scenario, facts: Facts): Replacement | u
   const configuration = configurationOfRun({ facts, scenario });
   const isOurFigure = writeOutage instanceof Comparison && writeOutage.holds(0);
   if (!isOurFigure || !configuration || !facts.config) return undefined;
-  let limitMs = failoverLimitMs(configuration) + restartRoutingMs(facts.config);
+  // The route may have given up a server that comes back.
+  let limitMs = (configuration.promisedMs ?? Infinity) + predictRoutingMs(facts.config, 'crash-in-place');
   // An outage may go on for as long as a fault that Patroni does not replace a node for.
   const replacedAfterMs = readOnly === 'everywhere' ? Infinity : configuration.patroni.ttlMs;
   for (const { hold } of listFaults(scenario.steps))
     if (hold instanceof Duration && hold.ms < replacedAfterMs) limitMs += hold.ms;
   const why = `With your timers and your route, this failure may cost ${formatBound(limitMs)}`;
   return { bounds: { writeOutage: `< ${Math.ceil(limitMs / 1000)}s` }, origin: 'prediction', why };
-}
-
-/** How long the route takes to lead to a server again that it has given up. */
-function restartRoutingMs(config: EffectiveConfig): number {
-  const router = routerModelOf(config);
-  return router.routing(config).maxMs + router.attempt(config, 'crash-in-place').maxMs;
 }

@@ -17,7 +17,7 @@ it.each<[roCheck: string, answeredBy: string, inRecovery: boolean, limit: string
   ['GET /replica', 'patroni3', true, '< 6s'],
   // The only replica becomes the leader, which fails that check.
   ['GET /replica', 'patroni2', true, 'any'],
-  ['GET /read-only', 'patroni2', true, '< 34s'],
+  ['GET /read-only', 'patroni2', true, '< 31s'],
   ['GET /async', 'patroni3', true, 'any'],
   // There is no port for reads.
   ['GET /primary', 'patroni1', false, 'any'],

@@ -6,7 +6,8 @@ import type { Scenario } from '../../../scenario/file/schema.js';
 import { configurationOfRun, writtenIn } from '../../measure/cluster/configuration.js';
 import type { Facts } from '../../measure/events/facts.js';
 import { injectionsOf } from '../../measure/events/injections.js';
-import { failoverLimitMs } from '../../measure/outage/promised-outage.js';
+import { routeOf } from '../../../history/route.js';
+import { predictRoutingMs } from '../../model/predictions.js';
 import { hasReadRoute } from '../../measure/reads/reads.js';
 import type { Replacement } from './limit.js';
 
@@ -44,8 +45,10 @@ export function predictReadOutage(scenario: Scenario, facts: Facts): Replacement
 
   // Readers may have been on the leader, or behind a proxy on its host, and then wait as writers do.
   const mayUseLostHost = replicasOnly ? beyondDcs.some(({ beside }) => beside !== undefined) : beyondDcs.length > 0;
-  const checksMs = router.noticeMs(config) + router.routing(config).maxMs + router.attempt(config, 'gone').maxMs;
-  const limitMs = mayUseLostHost ? Math.max(checksMs, failoverLimitMs(configuration)) : checksMs;
+  const route = routeOf(config);
+  const configOfReads = { ...config, route: { ...route, router: route.readRouter ?? route.router } };
+  const checksMs = router.noticeMs(config) + predictRoutingMs(configOfReads);
+  const limitMs = mayUseLostHost ? Math.max(checksMs, configuration.promisedMs ?? Infinity) : checksMs;
   const why = `Your route for reads keeps a replica, and may need ${formatBound(limitMs)} to lead there`;
   return { bounds: { readOutage: `< ${Math.ceil(limitMs / 1000)}s` }, origin: 'prediction', why };
 }

@@ -8,7 +8,8 @@ import { findPatroniRelease, findPostgresqlMajor } from '../../../core/packages.
 import type { Scenario } from '../../../scenario/file/schema.js';
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import type { Analysis } from '../analysis.js';
-import { predict } from '../../model/predictions.js';
+import { predictPromisedMs } from '../../model/predictions.js';
+import { STANDBY_RETRY_MS } from '../../model/timers.js';
 import type { Configuration } from '../../hazards/promises.js';
 
 type Stack = Scenario['stack'];
@@ -18,18 +19,26 @@ export function configurationOfRun({
   facts,
   scenario: { stack },
 }: Pick<Analysis, 'facts' | 'scenario'>): Configuration | null {
-  const { config, start, patroniNodes, writePacingMs } = facts;
+  const { config, start, patroniNodes } = facts;
   if (!config || !start) return null;
   const version = start.versions.patroni;
-  const prediction = { config, dcs: recordedDcs(start.nodes), writePacingMs, patroniVersion: version };
+  const written = writtenIn(stack, patroniNodes, config.patroni.ttlMs);
+  const ofStandbys = { commitsWait: written.commitsWait, standbyRetryMs: findStandbyRetryMs(stack) };
+  const input = {
+    config,
+    mode: 'gone',
+    dcs: recordedDcs(start.nodes),
+    patroniVersion: version,
+    ...ofStandbys,
+  } as const;
   return {
     patroni: config.patroni,
     version,
     nodes: patroniNodes.map((name) => ({ name, label: name, tags: readTags(stack.tags?.[name], version) })),
     dcsMembers: start.nodes.filter(({ role }) => isDcs(role)).length,
     dcsInForce: config.dcs,
-    failoverMs: predict({ ...prediction, mode: 'gone' }).outage.maxMs,
-    ...writtenIn(stack, patroniNodes, config.patroni.ttlMs),
+    promisedMs: predictPromisedMs(input),
+    ...written,
   };
 }
 
@@ -114,4 +123,12 @@ export function findSenderTimeoutMs(stack: Stack): number | undefined {
     (node) => parseInteger(findLeaderParameter(stack, node, 'wal_sender_timeout'), 'ms') ?? SENDER_TIMEOUT_MS,
   );
   return all.includes(0) ? undefined : Math.max(...all);
+}
+
+/** The longest wal_retrieve_retry_interval of any node; undefined if none is known to set it. */
+export function findStandbyRetryMs(stack: Stack): number | undefined {
+  const name = 'wal_retrieve_retry_interval';
+  const shared = parseInteger(stack.postgresql?.[name], 'ms');
+  const own = Object.values(stack.local ?? {}).flatMap((node) => parseInteger(node.parameters?.[name], 'ms') ?? []);
+  return own.length === 0 ? (shared ?? undefined) : Math.max(shared ?? STANDBY_RETRY_MS, ...own);
 }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { analyse } from '../../checks/analyse.js';
 import { judge } from '../../judge/judge.js';
 import { AT, FROZEN_SCENARIO, frozenLeader, leaderKill, scenario } from '../../judge/testing/cases.js';
 import { checkOf } from '../../judge/testing/check-of.js';
@@ -28,11 +29,9 @@ it('counts the rejoin from the boot, unless the fault kept the node out for long
   expect(rejoinMs(-500)).toBe(rejoin.ms);
 });
 
-it('expects no wait for the REST API of a frozen Patroni that was reset', () => {
-  const election = (history: HistoryBuilder): string =>
-    JSON.stringify(judge(FROZEN_SCENARIO, history.events()).timings.phases.election);
-  expect(election(frozenLeader())).toContain('frozen REST API');
-  expect(election(withReset(frozenLeader()))).toContain("dead leader's REST API");
+it('expects the timers of a dead leader of a frozen Patroni that was reset', () => {
+  const findMode = (history: HistoryBuilder) => analyse(FROZEN_SCENARIO, history.events()).predictions?.mode;
+  expect([findMode(frozenLeader()), findMode(withReset(frozenLeader()))]).toEqual(['frozen', 'gone']);
 });
 
 it('passes a hazard that the watchdog has closed, and excuses no stale write', () => {

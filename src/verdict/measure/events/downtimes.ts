@@ -46,3 +46,8 @@ export function listTimesWithoutQuorum(seen: Seen, time: Interval): Interval[] {
   }
   return parts;
 }
+
+/** When the DCS last got its quorum back within `time`. It then elects a leader, which lets every lease begin anew. */
+export function findQuorumBackMs(seen: Seen, time: Interval): number | undefined {
+  return listTimesWithoutQuorum(seen, time).findLast(({ toMs }) => toMs < time.toMs)?.toMs;
+}

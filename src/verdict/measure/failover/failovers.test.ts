@@ -55,7 +55,7 @@ describe('the failovers of a run', () => {
       };
       expect(times).toEqual(at);
       expect(failover?.writeOutage).toEqual({ fromMs: at.killed - 10, toMs: at.firstAck });
-      expect(failover?.phases.detection).toMatchObject({ measuredMs: at.keyGone - at.killed, predictedMaxMs: 20_500 });
+      expect(failover?.phases.detection).toMatchObject({ measuredMs: at.keyGone - at.killed });
     }
     expect(first).toMatchObject({
       leaderBefore: 'patroni1',

@@ -1,16 +1,13 @@
 import type { LeaderKey } from '../../../history/events.js';
-import { rejoinBound } from '../../model/rejoin.js';
 import type { Facts } from '../events/facts.js';
 import { hits, type Injection } from '../events/injections.js';
 import { isPrimary, lastTimelineOf, type Leadership } from './leader.js';
 import { milestonesOf, type Milestones } from './milestones.js';
-import { phasesOf, timing, type Phases } from './phases.js';
+import { phasesOf, type Phases } from './phases.js';
 import type { Predictions } from '../../model/predictions.js';
 import { recoveryOfTarget, type RejoinFacts, type Recovery } from '../rejoin/rejoin.js';
 import type { Interval } from '../../../core/interval.js';
 import { mainOutage, measureOutage, type MeasuredOutage, type WriteOutage } from '../outage/write-outage.js';
-import { extended } from '../../model/recovery-work.js';
-import { recoveryWorkOf } from '../rejoin/recovery-work.js';
 
 /** One failover and what the judge concludes about it. */
 export interface FailoverFacts {
@@ -146,15 +143,7 @@ function failoverOf(run: RunOfFailovers, term: Term): FailoverFacts {
   const seen = withinTerm(milestonesOf(facts, leadership, outage), untilMs);
   const milestones = withRejoin(seen, rejoin);
   const predictions = run.predict(leadership, milestones);
-  return {
-    leadership,
-    outage,
-    milestones,
-    predictions,
-    phases: withRejoinPhase(phasesOf(seen, predictions), rejoin, () =>
-      rejoinRuleOf(facts, leadership, rejoin, predictions),
-    ),
-  };
+  return { leadership, outage, milestones, predictions, phases: withRejoinPhase(phasesOf(seen), rejoin) };
 }
 
 /** The milestones up to the end of the term: a later promotion is that of the next leader. */
@@ -167,35 +156,8 @@ export function withRejoin(milestones: Milestones, { streaming }: Pick<RejoinFac
   return streaming ? { ...milestones, T9: streaming } : milestones;
 }
 
-type RejoinRule = ReturnType<typeof rejoinBound>;
-
 /** Adds the rejoin phase where the old leader came back. */
-export function withRejoinPhase(
-  phases: Phases,
-  { ms, streaming }: Pick<Recovery, 'ms' | 'streaming'>,
-  ruleOf: () => RejoinRule | null,
-): Phases {
+export function withRejoinPhase(phases: Phases, { ms, streaming }: Pick<Recovery, 'ms' | 'streaming'>): Phases {
   if (ms === null || !streaming) return phases;
-  const rule = ruleOf();
-  const bound = rule !== null && 'minMs' in rule ? rule : undefined;
-  return { ...phases, rejoin: timing(ms, streaming.uncertaintyMs, bound, rule?.rule) };
-}
-
-/** The bound of the rejoin of a failover's old leader; null where the configuration is not known. */
-export function rejoinRuleOf(
-  facts: Facts,
-  { causedBy }: Leadership,
-  { means, healedMs, streaming }: Pick<Recovery, 'means' | 'healedMs' | 'streaming'>,
-  predictions: Predictions | null,
-): RejoinRule | null {
-  const { config } = facts;
-  if (!config) return null;
-  const heldMs = Math.max(0, (healedMs ?? 0) - (causedBy?.effective?.t ?? causedBy?.beganMs ?? 0));
-  const electionMs = predictions?.phases.election.maxMs ?? 0;
-  const bound = rejoinBound({ means, mode: predictions?.mode ?? null, heldMs, electionMs, config });
-  const work = recoveryWorkOf(facts).filter(
-    ({ fromMs }) => fromMs >= (causedBy?.beganMs ?? 0) && fromMs < (streaming?.atMs ?? 0),
-  );
-  const awaited = work.filter(({ kind, node }) => node === causedBy?.node || kind === 'promotion-replay');
-  return 'maxMs' in bound ? extended(bound, awaited) : bound;
+  return { ...phases, rejoin: { measuredMs: ms, uncertaintyMs: streaming.uncertaintyMs } };
 }

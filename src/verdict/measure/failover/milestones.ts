@@ -59,7 +59,7 @@ export function milestonesOf(facts: Facts, leadership: Leadership, outage: Faile
     const router = routerModelOf(config);
     if (router.movesAddress) put('T7', addressCame(facts, holder, takenMs));
     // A client with a list of hosts finds the new leader as soon as it takes writes.
-    else if (!router.hasView && config && router.routing(config).maxMs === 0) put('T7', promoted);
+    else if (!router.hasView && config && !router.polling && router.assumedMs === undefined) put('T7', promoted);
     else put('T7', proxyLeads(facts, leadership, first?.t ?? Infinity));
   }
   return found;

@@ -41,7 +41,7 @@ it('an outage that lasts until the old leader is back is what strict mode with t
     verdict: 'pass',
     expected: expect.stringContaining('(predicted: synchronous_mode_strict with two members') as string,
   });
-  expect(timings.writeOutagePredicted).toEqual({ minMs: 19_000, maxMs: 91_020 });
+  expect(timings.writeOutagePredicted).toEqual({ minMs: 19_000, maxMs: 93_020 });
 });
 
 it('an outage that goes on after that is not', () => {

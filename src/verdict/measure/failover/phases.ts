@@ -1,6 +1,5 @@
 import type { Milestones } from './milestones.js';
-import type { Bound, Predictions } from '../../model/predictions.js';
-import type { MilestoneName, PhaseTiming, Timings } from '../results.js';
+import type { MilestoneName, Timings } from '../results.js';
 import type { PhaseName } from '../../model/phases.js';
 
 /** The milestones at both ends of each phase. The rejoin is measured from the heal and is not among them. */
@@ -15,13 +14,13 @@ const SPANS: readonly [Exclude<PhaseName, 'rejoin'>, MilestoneName, MilestoneNam
 export type Phases = Timings['phases'];
 
 /**
- * The measured lengths of the phases, each with its predicted bounds.
+ * The measured lengths of the phases.
  *
  * Milestones may overtake each other: HAProxy can see the new leader UP (T7, by lock) a loop before PostgreSQL has left
  * recovery (T6), and a graceful stop gives the key away before the container is proven dead (T0). A milestone that
  * comes before its predecessor is moved to it, never past T8. So no phase is negative and the phases add up to T8 − T0.
  */
-export function phasesOf(milestones: Milestones, predictions: Predictions | null): Phases {
+export function phasesOf(milestones: Milestones): Phases {
   const phases: Phases = {};
   const { T0, T8 } = milestones;
   if (!T0) return phases;
@@ -37,27 +36,8 @@ export function phasesOf(milestones: Milestones, predictions: Predictions | null
   for (const [name, from, to] of SPANS) {
     const [fromMs, toMs] = [moved.get(from), moved.get(to)];
     if (fromMs === undefined || toMs === undefined) continue;
-    phases[name] = timing(
-      toMs - fromMs,
-      (milestones[from]?.uncertaintyMs ?? 0) + (milestones[to]?.uncertaintyMs ?? 0),
-      predictions?.phases[name],
-    );
+    const uncertaintyMs = (milestones[from]?.uncertaintyMs ?? 0) + (milestones[to]?.uncertaintyMs ?? 0);
+    phases[name] = { measuredMs: toMs - fromMs, uncertaintyMs };
   }
   return phases;
-}
-
-/** A measured length with the bounds that were predicted for it. */
-export function timing(
-  measuredMs: number,
-  uncertaintyMs: number,
-  bound?: Bound,
-  rule = 'no rule bounds it',
-): PhaseTiming {
-  return {
-    measuredMs,
-    uncertaintyMs,
-    predictedMinMs: bound?.minMs ?? null,
-    predictedMaxMs: bound && Number.isFinite(bound.maxMs) ? bound.maxMs : null,
-    rule: bound?.rule ?? rule,
-  };
 }

@@ -1,11 +1,10 @@
-import { routerModelOf } from '../../../cluster/components/router-models.js';
 import { formatDuration } from '../../../core/units.js';
 import { BRIEF_BELOW_MS, findReactionMs } from '../../../scenario/file/worst-case.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
 import { findCutOffMs } from './downtime.js';
 import { BEFORE_HEAL_MS, findLastHeal, type Heal } from '../events/heals.js';
-import { boundedOutage } from '../../model/predictions.js';
+import { boundedOutage, predictRoutingMs } from '../../model/predictions.js';
 import type { HealEnd, OutageEnd, OutageRecord } from './record.js';
 import { durationOf, type Interval } from '../../../core/interval.js';
 
@@ -45,8 +44,7 @@ function beganTooLate(outage: Interval, { waits, config }: Facts): boolean {
  */
 function findHeal(parts: readonly Part[], analysis: Analysis, { config } = analysis.facts): HealEnd | undefined {
   const { scenario, injections, failovers, facts } = analysis;
-  const router = routerModelOf(config);
-  const routingMs = config ? router.routing(config).maxMs + router.attempt(config, 'gone').maxMs : 0;
+  const routingMs = config ? predictRoutingMs(config) : 0;
   const reactionMs = config ? findReactionMs(config.patroni) : Infinity;
   const isRestarted = isHealedAsSupervisor(analysis);
   const ends = listSpannedHeals(parts, analysis).flatMap(({ heal, part }): HealEnd[] => {

@@ -12,8 +12,6 @@ import { isProxyOf, routeOf } from '../../../history/route.js';
 
 /** Where nothing needs to fail over. A demotion costs more; a busy machine less. */
 const PAUSE_MS = 2000;
-/** For what the bound of a failover leaves out: a promotion's checkpoint, and the choice of a synchronous standby. */
-const SLACK_MS = 5000;
 /** A stall of this length counts as its hazard. */
 const STALL_MS = 5000;
 
@@ -29,11 +27,6 @@ export interface Breach extends Interval {
 }
 
 type Seen = Pick<Analysis, 'facts' | 'scenario' | 'injections' | 'outage'>;
-
-/** The longest outage that is promised where a leader or its synchronous standby has to be replaced. */
-export function failoverLimitMs(configuration: Configuration): number {
-  return (configuration.failoverMs ?? Infinity) + promisesOf(configuration).spreadMs + SLACK_MS;
-}
 
 /** The worst breach of the run, and one of a known hazard only if there is no other. */
 export function worstBreach(seen: Seen): Breach | undefined {
@@ -94,7 +87,7 @@ function promiseOf(
   if (needed.length + spared.length === 0 && (ofDcs.length === 0 || outlastsDcs)) return { limitMs: PAUSE_MS };
   if (needed.some(({ node }) => node === promises.leaderWithoutSuccessor?.name)) return { limitMs: Infinity };
   const sick = needed.find((hit) => (hit.healed?.t ?? Infinity) > part.fromMs && !isSeenByPatroni(hit, configuration));
-  if (!sick?.step) return { limitMs: failoverLimitMs(configuration), isOfFailover: true };
+  if (!sick?.step) return { limitMs: configuration.promisedMs ?? Infinity, isOfFailover: true };
   const hazard = hasLed(sick) ? (hazardFor('outage', traitsOf(sick.step).hazard) ?? 'sick-leader') : 'sick-standby';
   return { limitMs: STALL_MS, hazard };
 }

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { recordedDcs } from '../../../cluster/components/dcs-models.js';
+import { analyse } from '../../checks/analyse.js';
 import { judge } from '../../judge/judge.js';
 import type { HistoryBuilder } from '../../judge/testing/history.js';
 import { beginRun, listFacts, parseFault, span } from '../../judge/testing/parts.js';
@@ -59,6 +61,26 @@ describe('a dead leader', () => {
     ['no replica is woken in Kubernetes', { dcs: 'kubernetes', keyTaken: 33_000 }, { floor: 48.5, worst: 48.6 }],
   ])('%s', (_what, timing, figures) => {
     expect(measure(timing)).toMatchObject(figures);
+  });
+
+  it('waits for a whole new ttl once the DCS has its quorum back', () => {
+    const timing = { keyGone: 17_000 + 32_000 };
+    const builder = timeOutage(timing);
+    for (const [index, node] of ['etcd1', 'etcd2'].entries()) {
+      const times = {
+        injecting: FAULT_MS - 900,
+        effective: FAULT_MS - 800,
+        healing: FAULT_MS + 17_000,
+        healed: FAULT_MS + 18_000,
+      };
+      builder.fault({ fault: 'kill', target: 'dcs-majority', node, injection: 2 + index }, times);
+    }
+    const steps = ['dcs-majority', 'leader'].map((target) => ({ fault: 'kill', target, hold: '1s' }));
+    const [record] = analyse(askWorstCase(600_000, timing, { steps }), builder.events()).routeOutages[0].records;
+    expect(record.timers.slice(0, 2)).toMatchObject([
+      { name: 'dcs-election', used: span(FAULT_MS + 17_000, FAULT_MS + 20_000), unusedMs: 1500 },
+      { name: 'leader-key', used: span(FAULT_MS + 20_000, FAULT_MS + 49_000) },
+    ]);
   });
 
   it.each([{ sessionCheck: 'serfHealth' }, { removesServers: true }])('leaves no ttl unused with %j', (dcs) => {
@@ -245,7 +267,14 @@ describe('an outage from 10 s to 20 s, with a ttl of 20 s, a cycle of 1 s and ch
   /** patroni1 took the last write before it, and `first` the first one after it. */
   function list({ run = beginRun(), first = 'patroni2', ...parts }) {
     const outage = { ...span(10_000, 20_000), last: { node: 'patroni1' }, first: first && { node: first } };
-    const analysis = { scenario: { stack: {} }, failovers: [], injections: [], leadership: {}, ...parts };
+    const analysis = {
+      facts: listFacts(run),
+      scenario: { stack: {} },
+      failovers: [],
+      injections: [],
+      leadership: {},
+      ...parts,
+    };
     const timers = listTimers(outage, listFacts(run), analysis).filter(({ name }) => name !== 'promotion');
     return timers.map(({ of, used, unusedMs, unknownMs, isOfRouter }) => ({
       of,
@@ -294,7 +323,7 @@ describe('an outage from 10 s to 20 s, with a ttl of 20 s, a cycle of 1 s and ch
         T3: goneMs && { atMs: goneMs, uncertaintyMs: 0 },
         T4: takenMs && { atMs: takenMs, uncertaintyMs: 0 },
       },
-      predictions: { mode, phases: { detection: { minMs: 0, maxMs: 0 } } },
+      predictions: { mode, config: listFacts(beginRun()).config, dcs: recordedDcs() },
     },
   ];
   const key = { of: 'the leader key', used: span(10_000, 18_000), unusedMs: 12_500 };

@@ -5,10 +5,12 @@ import { faultOf, traitsOf } from '../../../scenario/faults/registry.js';
 import { findPart } from '../../../scenario/faults/selectors.js';
 import type { Analysis } from '../analysis.js';
 import type { TimerInput } from '../../model/bound.js';
+import { awaitsReconnection } from '../../model/strict-mode.js';
 import type { Term } from '../../model/terms.js';
 import { CRASHES, createTerm, KEY_EXPIRES, type TimerName } from '../../model/timers.js';
 import { findSenderTimeoutMs } from '../cluster/configuration.js';
 import { findSyncKey } from '../cluster/sync-key.js';
+import { findQuorumBackMs } from '../events/downtimes.js';
 import type { Facts } from '../events/facts.js';
 import { hitsDcsLeader, isSilenced, type Injection } from '../events/injections.js';
 import type { FailoverFacts } from '../failover/failovers.js';
@@ -66,10 +68,10 @@ export function listTimers(outage: Outage<Write>, facts: Facts, analysis: Analys
     mode: 'gone',
   };
   const seen = { analysis, facts, config, outage, input };
-  const within = ({ predictions }: Pick<FailoverFacts, 'predictions'>): Seen => {
-    const { mode = 'gone', dcsLeaderLostMs, isFrozen, standbyAhead, lacksQuorum, awaitsChoice } = predictions ?? {};
-    return { ...seen, input: { ...input, mode, dcsLeaderLostMs, isFrozen, standbyAhead, lacksQuorum, awaitsChoice } };
-  };
+  const within = ({ predictions }: Pick<FailoverFacts, 'predictions'>): Seen => ({
+    ...seen,
+    input: { ...input, ...predictions, config: input.config },
+  });
   const cut = measureSparedLoad(seen);
   const failovers = analysis.failovers.filter(({ milestones: { T3, T4 = T3 } }) => isStampInside(T4, outage));
   const forced = failovers.filter(isForced);
@@ -140,7 +142,8 @@ function measureKey(seen: Seen, failover: FailoverFacts, countsFromFault: boolea
   const [cause, goneMs] = [leadership.causedBy, milestones.T3?.atMs];
   if (!cause || goneMs === undefined || !predictions || !KEY_EXPIRES.includes(predictions.mode)) return [];
   const struckMs = findStruckMs(cause, outage);
-  const election = measure('dcs-election', seen, struckMs, goneMs);
+  const electsMs = input.quorumBackMs === undefined ? struckMs : cause.beganMs + input.quorumBackMs;
+  const election = measure('dcs-election', seen, electsMs, goneMs);
   const ofKnown = measure('leader-key', seen, election.used.toMs, goneMs);
   // A limit that the user may have raised counts until the run has exceeded it.
   const isRaised = ofKnown.used.toMs < goneMs;
@@ -273,12 +276,22 @@ function measureNewLeader(seen: Seen, failover: FailoverFacts): Timer[] {
   if (!T4 || !T6) return [];
   const writableMs = findWritableMs(seen);
   const quorum = seen.input.lacksQuorum ? measure('quorum-change', seen, T6.atMs, writableMs) : undefined;
-  const waits = seen.input.awaitsChoice
-    ? measureChoice(seen, failover, { fromMs: T6.atMs, toMs: writableMs })
-    : [quorum ?? measureRewind(seen, failover) ?? []].flat();
+  const reconnect = measureReconnection(seen, failover, { fromMs: T6.atMs, toMs: writableMs });
+  const then = seen.input.awaitsChoice
+    ? measureChoice(seen, failover, { fromMs: reconnect?.used?.toMs ?? T6.atMs, toMs: writableMs })
+    : [quorum ?? measureRewind(seen, failover)];
+  const waits = [reconnect, ...then].filter((timer) => timer !== undefined);
   const ownMs = Math.max(0, Math.min(waits.length > 0 ? T6.atMs : Infinity, writableMs) - T4.atMs);
   const own = { ...createTerm('promotion', seen.input), longestMs: () => ownMs, unusedMs: 0 };
   return [...(ownMs > 0 && routerModelOf(seen.config).polling?.(seen.config) ? [own] : []), ...waits];
+}
+
+/** The route may have taken longer than the standby did, and that time is no longer unused. */
+function measureReconnection(seen: Seen, failover: FailoverFacts, { fromMs, toMs }: Interval): Timer | undefined {
+  if (!failover.predictions || !awaitsReconnection(seen.input)) return undefined;
+  if (findAwaitedRewind({ ...failover, facts: seen.facts })) return undefined;
+  const timer = measure('standby-reconnect', seen, fromMs, toMs);
+  return { ...timer, unusedMs: measure('standby-reconnect', seen, fromMs, seen.outage.toMs).unusedMs };
 }
 
 /** From the promotion to the first commit, a standby may have to rewind, and then the new leader has to name it. */
@@ -344,7 +357,8 @@ function measureSilentStandby(seen: Seen, ofDcs: Injection | undefined): Timer[]
   // Where wal_sender_timeout is not known, only a wait that ends before any key can expire shows a short one.
   const awaitedKey = lengthMs >= ttlMs - loopWaitMs - SEEN_APART_MS;
   const senderTimeoutMs = awaitedKey || (setMs ?? Infinity) <= ttlMs ? setMs : lengthMs;
-  const dcsLeaderLostMs = ofDcs?.effective ? ofDcs.effective.t - outage.fromMs : undefined;
+  const electsMs = findQuorumBackMs(analysis, outage) ?? ofDcs?.effective?.t;
+  const dcsLeaderLostMs = electsMs === undefined ? undefined : electsMs - outage.fromMs;
   const own = { ...seen, input: { ...seen.input, senderTimeoutMs, dcsLeaderLostMs } };
   const key = measure('standby-key', own, outage.fromMs, outage.toMs);
   return [key, measure('leader-loop', own, key.used.toMs, outage.toMs)];

@@ -125,7 +125,7 @@ it('reads each kind of work from the logs', () => {
     ['rewind', null, null],
     ['base-backup', 5000, 50],
   ]);
-  expect(timings.phases.promotion?.predictedMaxMs).toBe(4000);
+  expect(timings.writeOutagePredicted?.maxMs).toBe(27_010 + 2000);
 });
 
 it('gives no more time to a promotion that had nothing to replay', () => {
@@ -135,5 +135,5 @@ it('gives no more time to a promotion that had nothing to replay', () => {
     40: 'database system is ready to accept connections',
   };
   const { timings } = judge(scenario({ stack: { data: '1GB' } }), withLog(leaderKill(), 'patroni2', lines).events());
-  expect(timings.phases.promotion?.predictedMaxMs).toBe(2000);
+  expect(timings.writeOutagePredicted?.maxMs).toBe(27_010);
 });

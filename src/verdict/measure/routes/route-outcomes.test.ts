@@ -57,7 +57,7 @@ describe('routes of a run', () => {
     expect(other.timings.milestones.T8?.atMs).toBe(AT.firstAck);
   });
 
-  test('have the bound of the routing phase by the checks of their own', () => {
+  test('lead to the new leader by checks of their own', () => {
     const { haproxy } = leaderKill()
       .events()
       .find(({ kind }) => kind === 'config') as EffectiveConfig;
@@ -75,9 +75,7 @@ describe('routes of a run', () => {
     const { routes = [] } = judge(scenario(), events.events());
     const of = (name: string) => routes.find((route) => route.name === name);
     expect(of('slow')?.milestones.T7?.atMs).toBe(33_000);
-    expect(of('slow')?.routing).toMatchObject({ predictedMaxMs: 3000 + 3 * 1000 + 1000 });
     expect(of('haproxy')?.milestones.T7?.atMs).toBe(AT.up);
-    expect(of('haproxy')?.routing?.predictedMaxMs).toBeLessThan(7000);
   });
 
   test('are measured beside their outage: times before the fault, new sessions and hung ones after it', () => {

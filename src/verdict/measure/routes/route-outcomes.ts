@@ -4,7 +4,6 @@ import type { Leadership } from '../failover/leader.js';
 import { milestonesOf, type Milestones } from '../failover/milestones.js';
 import { misroutesOf, type Misroutes } from './misroutes.js';
 import { phasesOf } from '../failover/phases.js';
-import type { Predictions } from '../../model/predictions.js';
 import { readOutageOf } from '../reads/read-outage.js';
 import { hasHung, newSessionsOf, routeReadsOf, steadyTimesOf, stillHungOf } from './route-measures.js';
 import { countAttempts, longestUnseenMs, wasAbandoned } from '../outage/outage.js';
@@ -29,22 +28,14 @@ export interface RouteFacts {
 /** What was concluded about the route of the load. */
 type OfLoad = Pick<RouteFacts, 'outage' | 'milestones' | 'misroutes' | 'routing'>;
 
-/**
- * Each route of a run, that of the load first. All saw the same failover. Empty for a run with one route.
- * @param predictOn The predictions for the facts of a route.
- */
-export function routesOf(
-  facts: Facts,
-  leadership: Leadership,
-  ofLoad: () => OfLoad,
-  predictOn: (facts: Facts) => Predictions | null,
-): RouteFacts[] {
+/** Each route of a run, that of the load first. All saw the same failover. Empty for a run with one route. */
+export function routesOf(facts: Facts, leadership: Leadership, ofLoad: () => OfLoad): RouteFacts[] {
   if (facts.extraRoutes.length === 0) return [];
   const extraRoutes = facts.extraRoutes.map((route): RouteFacts => {
     const own = factsOn(route, facts);
     const outage = writeOutageOf(own, leadership);
     const milestones = milestonesOf(own, leadership, outage.ofFailover);
-    const { routing } = phasesOf(milestones, predictOn(own));
+    const { routing } = phasesOf(milestones);
     const newLeader = newSessionsOf(own, leadership);
     const seen = { outage, milestones, misroutes: misroutesOf(own), routing, newLeader };
     return { record: route.record, isOfLoad: false, facts: own, ...seen };

@@ -32,9 +32,7 @@ describe('a cluster without a proxy', () => {
   it('has no routing phase: the route leads there when the new leader takes writes', () => {
     const { milestones, phases } = result.timings;
     expect(milestones.T7).toEqual(milestones.T6);
-    expect(phases.routing).toMatchObject({ measuredMs: 0, predictedMinMs: 0, predictedMaxMs: 0 });
-    expect(phases.routing?.rule).toContain('back-off (up to 1 s) and connect_timeout 2 s');
-    expect(phases.client?.rule).toContain('2 × connect_timeout 2 s for silent hosts');
+    expect(phases.routing).toMatchObject({ measuredMs: 0 });
   });
 
   it('names its route, and no setting of a proxy', () => {

@@ -7,7 +7,7 @@ export const STYLE = `
 --good:#13753d;--good-bg:#e2f4e8;--bad:#b3261e;--bad-bg:#fde7e5;--warn:#8a5a00;--warn-bg:#fdf1d8;
 --primary:#2459c4;--on-primary:#fff;--replica:#c3d6f5;--on-replica:#16345f;--starting:#f3cf7f;--on-starting:#4d3500;
 --down:#f6d5d2;--down-line:#b3261e;--on-down:#8c1d17;--unknown:#e6e8ec;--on-unknown:#5b6675;
---shade:rgba(179,38,30,.09);--ok:#3f7ad6;--rejected:#d9534a;--indeterminate:#e0a100;--predicted:#d5dbe4;
+--shade:rgba(179,38,30,.09);--ok:#3f7ad6;--rejected:#d9534a;--indeterminate:#e0a100;
 --predicted-line:#8d99aa;
 --up:#bfe5cd;--on-up:#0f5a2f;--stale:#c2185b}
 @media screen and (prefers-color-scheme:dark){:root{--bg:#12161c;--panel:#1a2029;--ink:#e5e9ef;--soft:#98a3b3;
@@ -15,7 +15,7 @@ export const STYLE = `
 --good:#6fd297;--good-bg:#153323;--bad:#ff8f86;--bad-bg:#421b19;--warn:#f0c062;--warn-bg:#3a2c0e;
 --primary:#5b8def;--on-primary:#0b1526;--replica:#263d61;--on-replica:#cfe0fb;--starting:#77591a;--on-starting:#ffe7b3;
 --down:#3d1f1e;--down-line:#ff8f86;--on-down:#ffb4ae;--unknown:#2a313c;--on-unknown:#98a3b3;
---shade:rgba(255,120,110,.11);--ok:#4f86e0;--rejected:#e0655c;--indeterminate:#e0b040;--predicted:#333e4e;
+--shade:rgba(255,120,110,.11);--ok:#4f86e0;--rejected:#e0655c;--indeterminate:#e0b040;
 --predicted-line:#7f8da1;
 --up:#1d4a31;--on-up:#b6ecca;--stale:#ff5c9d}}
 *{box-sizing:border-box}
@@ -100,16 +100,14 @@ stroke-opacity:.75}
 .sample .points:not(.hollow):not(.indeterminate){stroke-width:4}.sample .points.rejected{stroke-width:2!important}
 .sample{display:inline-block;vertical-align:-2px}
 svg .halo{paint-order:stroke;stroke:var(--panel);stroke-width:4px;stroke-linejoin:round}
-.value.outside small{color:var(--bad);font-weight:600}
 .note{font-size:12.5px;margin:6px 0 0}
 summary{cursor:pointer}details summary:hover{color:var(--accent)}
 .card.fail b{color:var(--bad)}.card.inconclusive b{color:var(--warn)}
 .raw code{display:block;color:var(--soft);margin-top:4px;overflow-wrap:anywhere}
 ul{margin:0;padding-left:20px}
 .grid{stroke:var(--line)}
-rect.predicted{fill:var(--predicted);stroke:var(--predicted-line);stroke-dasharray:3 2}
 rect.measured{fill:var(--accent)}rect.measured.whole{fill:var(--soft)}rect.measured.longer{fill:var(--bad)}
-.worst{opacity:.35}rect.measured.shorter{fill:var(--indeterminate)}
+.worst{opacity:.35}
 .whisker{stroke:var(--ink);stroke-width:1.5}
 .shade{fill:var(--shade)}
 .mark{stroke-width:1.5;stroke-dasharray:3 2}.mark.fault{stroke:var(--bad)}.mark.write{stroke:var(--good)}
@@ -140,8 +138,7 @@ rect.stale{fill:var(--stale);stroke:var(--panel)}.key.stale{background:var(--sta
 .key.down{background:var(--down);outline:1px solid var(--down-line)}
 .key.ok{background:var(--ok)}.key.rejected{background:var(--rejected)}
 .key.indeterminate{background:var(--indeterminate)}.key.shade{background:var(--bad-bg)}
-.key.measured{background:var(--accent)}.key.predicted{background:var(--predicted);
-outline:1px dashed var(--predicted-line)}
+.key.measured{background:var(--accent)}
 .key.whisker{background:none;border-left:1.5px solid var(--ink);border-right:1.5px solid var(--ink);border-radius:0;
 height:8px}
 @media screen and (max-width:720px){main{padding:14px 12px 40px}h1{font-size:20px}section{padding:14px 12px}

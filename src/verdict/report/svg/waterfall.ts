@@ -2,8 +2,7 @@ import { formatBound, formatEstimate, type DurationRange } from '../../../core/u
 import type { FailoverTimings, MilestoneName, PhaseTiming } from '../../measure/results.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { ticksOf } from '../shape/window.js';
-import { asPredicted, phaseBounds, duration, moment, PHASE_LABELS, PHASE_NAMES, range } from '../format.js';
-import { hasRanges } from '../omit-model.js';
+import { phaseBounds, duration, moment, PHASE_LABELS, PHASE_NAMES } from '../format.js';
 import { percent, strip, tickLabels } from './lane.js';
 import { formatLength } from '../lower-bounds.js';
 import { PHASES, type PhaseName } from '../../model/phases.js';
@@ -59,38 +58,31 @@ export function waterfall(timings: FailoverTimings, judged: Judged, open: OpenPa
   if (rows.length === 0) return markup`<p class="empty">There was no failover to break down into phases.</p>`;
   const firstMs = Math.min(...rows.map((row) => row.fromMs));
   const originMs = timings.milestones.T0?.atMs ?? firstMs;
-  const ends = rows.map(
-    (row) => row.fromMs + Math.max(row.timing.measuredMs, row.timing.predictedMaxMs ?? 0, row.worstMs ?? 0),
-  );
+  const ends = rows.map((row) => row.fromMs + Math.max(row.timing.measuredMs, row.worstMs ?? 0));
   const limitAtMs = (timings.writeOutage?.fromMs ?? NaN) + (limitMs ?? NaN);
   // A limit far beyond the outage would squeeze the phases. It is then only written beside the bar.
   const isLimitDrawn = limitAtMs - originMs <= 2 * (Math.max(...ends) - originMs);
   if (isLimitDrawn) ends.push(limitAtMs);
   const axis = { fromMs: Math.min(0, firstMs - originMs), toMs: Math.max(1, (Math.max(...ends) - originMs) * 1.02) };
   const scale: Scale = { originMs, axis, ticks: ticksOf(axis, 9) };
-  const isPredicted = hasRanges(timings);
   const labels = tickLabels({ ...axis, ticks: scale.ticks }, 'seconds after the fault took effect');
   return markup`<div class="waterfall">
-${rows.map((row) => rowMarkup(row, scale, isPredicted))}
+${rows.map((row) => rowMarkup(row, scale))}
 <div class="row"><div class="name"></div>${labels}<div class="value"></div></div>
 </div>
-<p class="legend"><span class="item"><span class="key measured"></span> measured</span> ${worstMs === undefined ? NOTHING : WORST_KEY}${isPredicted ? PREDICTED_KEY : NOTHING}<span class="item"><span
+<p class="legend"><span class="item"><span class="key measured"></span> measured</span> ${worstMs === undefined ? NOTHING : WORST_KEY}<span class="item"><span
 class="key whisker"></span> uncertainty</span> ${isLimitDrawn ? LIMIT_KEY : NOTHING}· seconds after the fault took effect</p>`;
 }
 
-const PREDICTED_KEY = markup`<span class="item"><span class="key predicted"></span> predicted from the effective settings</span> `;
 const WORST_KEY = markup`<span class="item"><span class="key measured worst"></span> at worst, ${CALCULATED}</span> `;
 const LIMIT_KEY = markup`<span class="item"><span class="key limit"></span> limit</span> `;
 
 function wholeOutage(timings: FailoverTimings, judged: Judged, isLowerBound: boolean): Row[] {
-  const { writeOutage, writeOutageMs, writeOutageBetween: between, writeOutagePredicted: predicted } = timings;
+  const { writeOutage, writeOutageMs, writeOutageBetween: between } = timings;
   if (writeOutage === null) return [];
   const timing: PhaseTiming = {
     measuredMs: writeOutageMs ?? writeOutage.toMs - writeOutage.fromMs,
     uncertaintyMs: 0,
-    predictedMinMs: predicted?.minMs ?? null,
-    predictedMaxMs: predicted?.maxMs ?? null,
-    rule: 'at most all phases together',
   };
   return [
     {
@@ -154,19 +146,11 @@ function sourcesOf({ milestones }: FailoverTimings, names: readonly MilestoneNam
   return seen.join('; ');
 }
 
-function rowMarkup(row: Row, scale: Scale, isPredicted: boolean): Markup {
+function rowMarkup(row: Row, scale: Scale): Markup {
   const { name, text, timing, between, off, whole, limitMs, worstMs } = row;
-  const { measuredMs, predictedMinMs: min, predictedMaxMs: max, rule } = timing;
-  const verdict = asPredicted(timing, between);
-  const predicted = verdict === null ? 'no rule bounds it' : `${formatDeviation(verdict)}${range(min, max)}`;
-  const length = formatLength(measuredMs, row.isLowerBound);
-  const measured = `${name}: ${length} ${off}`;
-  const lines = [
-    ...(isPredicted ? [`${measured}, predicted ${range(min, max)}`, `Rule: ${rule}`] : [measured]),
-    `Seen: ${row.sources}`,
-  ];
+  const length = formatLength(timing.measuredMs, row.isLowerBound);
+  const lines = [`${name}: ${length} ${off}`, `Seen: ${row.sources}`];
   const picture = strip(34, lines.join('. '), drawing(row, scale, lines.join('\n')));
-  const state = verdict === 'longer' || verdict === 'shorter' ? ' outside' : '';
   const limit =
     limitMs === undefined
       ? NOTHING
@@ -174,7 +158,7 @@ function rowMarkup(row: Row, scale: Scale, isPredicted: boolean): Markup {
   const tip = lines.map((line) => markup`<span>${line}</span>`);
   return markup`<div class="row${whole ? ' whole' : ''}" tabindex="0">${[
     markup`<div class="name"><b>${name}</b><small>${text}</small></div>${picture}`,
-    markup`<div class="value${state}"><b>${length}</b>${limit}<small>${worstMs === undefined ? (isPredicted ? predicted : '') : formatWorstCase(worstMs)}</small></div>`,
+    markup`<div class="value"><b>${length}</b>${limit}<small>${worstMs === undefined ? '' : formatWorstCase(worstMs)}</small></div>`,
     markup`<div class="tip">${tip}</div>`,
   ]}</div>
 `;
@@ -182,19 +166,16 @@ function rowMarkup(row: Row, scale: Scale, isPredicted: boolean): Markup {
 
 function drawing(row: Row, { originMs, axis, ticks }: Scale, title: string): Markup[] {
   const { timing, between, fromMs, whole, limitMs = Infinity, worstMs } = row;
-  const state = between.minMs > limitMs ? 'longer' : (asPredicted(timing, between) ?? '');
+  const state = between.minMs > limitMs ? 'longer' : '';
   const x = (ms: number) => percent(fromMs - originMs + ms, axis);
   const span = (from: number, to: number) => Math.max(0.3, x(to) - x(from));
-  const { measuredMs, predictedMinMs: min, predictedMaxMs: max } = timing;
+  const { measuredMs } = timing;
   const upright = (ms: number) => markup`<line class="whisker" x1="${x(ms)}%" x2="${x(ms)}%" y1="12" y2="22"/>`;
   return [
     markup`<title>${title}</title>`,
     ...ticks.map(
       (tick) => markup`<line class="grid" x1="${percent(tick, axis)}%" x2="${percent(tick, axis)}%" y1="0" y2="100%"/>`,
     ),
-    max === null
-      ? NOTHING
-      : markup`<rect class="predicted" x="${x(min ?? 0)}%" width="${span(min ?? 0, max)}%" y="3" height="28" rx="3"/>`,
     worstMs === undefined
       ? NOTHING
       : markup`<rect class="measured worst ${worstMs > limitMs ? 'longer' : ''}" x="${x(0)}%"
@@ -208,8 +189,4 @@ width="${span(0, measuredMs)}%" y="10" height="14" rx="2"/>`,
       ? markup`<line class="limit" x1="${x(limitMs)}%" x2="${x(limitMs)}%" y1="0" y2="100%"/>`
       : NOTHING,
   ];
-}
-
-function formatDeviation(verdict: 'inside' | 'longer' | 'shorter'): string {
-  return verdict === 'inside' ? '' : `${verdict} than `;
 }
