@@ -7,7 +7,10 @@ import { BUILT_FILES, useBuild } from './scenarios/tests/support/use-build.js';
 const support = (...names: string[]) => names.map((name) => `scenarios/tests/support/${name}.ts`);
 
 const UNIT = ['src/**/*.test.ts', 'scenarios/tests/{ordinary,support}/*.test.ts'];
-const OF_AUDIT = ['src/{deployment,rules,audit,cli/audit}/**/*.test.ts'];
+/** The unit tests of `npm test`: the checks, the recorder with its load, the faults, and the stored ordinary clusters. */
+const CORE_FOLDERS =
+  '{src/{verdict/checks,history,run/observe,scenario/workload,scenario/faults},scenarios/tests/ordinary}';
+const CORE = [`${CORE_FOLDERS}/**/*.test.ts`];
 /** A mock does not replace a module that an earlier file has loaded, so each of these files gets its own process. */
 const WITH_MOCKS = ['src/**/*.mock.test.ts'];
 const QUICK = ['scenarios/tests/quick/*.test.ts'];
@@ -29,7 +32,7 @@ const severalAtOnce = { ...real, maxWorkers: STACKS, sequence: { groupOrder: 2 }
 const oneAtATime = { ...real, fileParallelism: false, maxConcurrency: STACKS, sequence: { groupOrder: 3 } };
 
 export default defineConfig(({ mode }) => {
-  // `npm test` sets this mode. It has just built dist/.
+  // `npm test` and `npm run test:unit` set this mode. They have just built dist/.
   const isQuick = mode === 'quick';
   const plugins = isQuick ? [useBuild] : [];
   return {
@@ -41,8 +44,8 @@ export default defineConfig(({ mode }) => {
       server: { deps: { external: [BUILT_FILES] } },
       projects: [
         { plugins, test: { ...real, name: 'quick', include: QUICK } },
-        { plugins, test: { ...unit, name: 'unit', include: UNIT, exclude: [...OF_AUDIT, ...WITH_MOCKS] } },
-        { test: { ...unit, name: 'unit-audit', include: OF_AUDIT, exclude: WITH_MOCKS } },
+        { plugins, test: { ...unit, name: 'unit-core', include: CORE, exclude: WITH_MOCKS } },
+        { plugins, test: { ...unit, name: 'unit', include: UNIT, exclude: [...CORE, ...WITH_MOCKS] } },
         { test: { ...unit, name: 'unit-mock', include: WITH_MOCKS, isolate: true } },
         { test: { ...severalAtOnce, name: 'real', include: REAL, exclude: ALONE } },
         { test: { ...oneAtATime, name: 'real-alone', include: ALONE } },

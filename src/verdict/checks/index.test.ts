@@ -35,7 +35,7 @@ describe('the table of red cases', () => {
     'Every check has hand-made histories (`red-cases.ts`) that it must fail, or must call inconclusive. Some bugs are',
     'also planted on a real stack (`scenarios/planted`).',
     '',
-    '`index.test.ts` writes this page: `npx vitest run --project unit src/verdict/checks -u`.',
+    '`index.test.ts` writes this page: `npx vitest run src/verdict/checks -u`.',
     '',
     '| check | rank | fails on | inconclusive on | planted bug |',
     '| --- | --- | --- | --- | --- |',
