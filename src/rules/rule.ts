@@ -1,4 +1,4 @@
-import type { Setting } from '../cluster/source/edit.js';
+import type { Edit, Setting } from '../cluster/source/edit.js';
 import type { FileNode, Files } from '../deployment/files.js';
 import { type Fix, SEVERITIES, type Severity } from '../deployment/fix.js';
 import type { Assumption } from '../cluster/source/origin.js';
@@ -135,6 +135,8 @@ export interface Warning {
   cause?: Setting | undefined;
   /** The same setting in the files of further hosts. */
   otherCauses?: readonly Setting[] | undefined;
+  /** The settings that Patroni ignores where they stand, each with the edit that puts its value in force. */
+  ignored?: readonly { setting: Setting; text: string; move: Edit & { of: 'dynamic' } }[];
   /** What a run says in place of `text`, if that has an estimate which the run measures. */
   textOfRun?: string;
   symptoms?: readonly Symptom[];

@@ -44,14 +44,16 @@ const toLines = (text = '') => text.split(/(?<=\n)/);
 /** What a user does to a file. Each edit names its lines by their numbers in the audited file. */
 const EDITS: Record<string, (lines: string[], at: number, newline: string) => string[]> = {
   comment: (lines, at, newline) => lines.with(at, `# new${newline}${lines[at]}`),
-  header: (lines, at, newline) => lines.with(0, `# new${newline}`.repeat(at + 1) + lines[0]),
+  header: (lines, at, newline) => lines.with(0, `${`# new${newline}`.repeat(at + 1)}${lines[0]}`),
   delete: (lines, at) => lines.with(at, ''),
   change: (lines, at) => lines.with(at, (lines[at] ?? '').replace(/\w(?=\W*$)/, '$&7')),
   indent: (lines) => lines.map((line) => line.replace(/^ +/, '$&$&')),
   copySection: (lines) => {
     const start = lines.findIndex((line) => line.startsWith('listen writes'));
     const copy = lines.slice(start, start + 8).join('');
-    return start < 0 ? lines : lines.with(start, copy.replace('writes', 'more').replace('5000', '6000') + lines[start]);
+    return start < 0
+      ? lines
+      : lines.with(start, `${copy.replace('writes', 'more').replace('5000', '6000')}${lines[start]}`);
   },
 };
 

@@ -1,4 +1,5 @@
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
+import { mayNodeOverrule } from '../../cluster/components/patroni/parameters.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
 import type { Edit } from '../../cluster/source/edit.js';
 import type { Input } from './input.js';
@@ -25,7 +26,7 @@ export interface Enactment {
 
 /** Of the settings that rules change, those that PostgreSQL reads only when it starts. */
 const AT_START =
-  /^postgresql\.(listen|parameters\.(wal_log_hints|unix_socket_directories|max_wal_senders|max_replication_slots))$/;
+  /^postgresql\.(listen|parameters\.(wal_log_hints|unix_socket_directories|max_(connections|wal_senders|replication_slots|worker_processes)))$/;
 
 /** `input` and `configuration` are those before the edit. */
 export function enactmentOf(input: Input, configuration: Configuration, edit: Edit): Enactment {
@@ -40,7 +41,7 @@ export function enactmentOf(input: Input, configuration: Configuration, edit: Ed
       const name = path.join('.');
       const nodes = all.filter(
         (node) =>
-          key === 'postgresql' &&
+          mayNodeOverrule(path) &&
           (valueAt(input.stack.local, [node, ...below]) ?? valueAt(fileOf(node), path)) !== undefined,
       );
       const usual = nodes.length > 0 ? 'reload-patroni' : 'nothing';

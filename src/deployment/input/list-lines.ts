@@ -1,4 +1,5 @@
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
+import { mayNodeOverrule } from '../../cluster/components/patroni/parameters.js';
 import type { Edit, Setting } from '../../cluster/source/edit.js';
 import { findInstances } from '../programs/haproxy/load.js';
 import { findConfigEdit } from '../programs/patroni/config-edits.js';
@@ -31,9 +32,8 @@ function listCopies(input: Input, setting: Setting | Edit): (Setting | Edit)[] {
   const { path } = setting;
   const initial = listInBootstrap(input, path);
   const isSetByCommand = findConfigEdit(input.imported.deployment.parsed.patroni.configEdits, path) !== undefined;
-  // Below `postgresql`, a node's own value overrules the dynamic one.
   const overruling = files.flatMap(([node, { values }]): Setting[] =>
-    path[0] === 'postgresql' && valueAt(values, path) !== undefined ? [{ of: 'node', node, path }] : [],
+    mayNodeOverrule(path) && valueAt(values, path) !== undefined ? [{ of: 'node', node, path }] : [],
   );
   if (overruling.length > 0 && overruling.length === files.length) return overruling;
   return [...initial, ...(initial.length === 0 || isSetByCommand ? [setting] : []), ...overruling];

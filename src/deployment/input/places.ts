@@ -3,6 +3,7 @@ import { locateTwinLine } from '../programs/haproxy/translate.js';
 import { describePort, isSetByServers, lineOfSetting, listenerOf } from '../../cluster/components/haproxy/edit-file.js';
 import { findLine, spellPath } from '../programs/patroni/edit.js';
 import { usedDcsSection, valueAt } from '../../cluster/components/patroni/node-config.js';
+import { mayNodeOverrule } from '../../cluster/components/patroni/parameters.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { PATRONI_IN } from '../../cluster/components/patroni/versions.js';
 import { formatList } from '../../core/words.js';
@@ -76,7 +77,7 @@ function inSources(input: Input, { deployment, legend }: ImportedStack, setting:
       if (setting.isAsStored) return findLine(dynamic, setting.path);
       const section =
         [...nodes.values()].find(
-          ({ values }) => setting.path[0] === 'postgresql' && valueAt(values, setting.path) !== undefined,
+          ({ values }) => mayNodeOverrule(setting.path) && valueAt(values, setting.path) !== undefined,
         ) ?? dynamic;
       const names = [versionOf(input), PATRONI_IN.bullseye].map((version) => spellPath(version, setting.path));
       return findLine(section, names.find((path) => valueAt(section?.values, path) !== undefined) ?? setting.path);

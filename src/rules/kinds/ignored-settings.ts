@@ -1,4 +1,6 @@
 import { readDynamicConfig, SCALAR_NAMES } from '../../cluster/components/patroni/dynamic-config.js';
+import { LOGGED_SETTINGS } from '../../cluster/components/logged-settings.js';
+import { findFurtherPath } from '../../cluster/components/patroni/further-settings.js';
 import type { Ignored } from '../../cluster/components/patroni/ignored.js';
 import { malformedInDynamic, malformedInFile } from '../../deployment/programs/patroni/malformed-settings.js';
 import {
@@ -9,7 +11,7 @@ import {
 import { bootstrapConfig, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../cluster/components/patroni/values.js';
 import { withPlace } from '../../deployment/describe.js';
-import { byHand, type Setting } from '../../cluster/source/edit.js';
+import { byHand, type Edit, type Setting } from '../../cluster/source/edit.js';
 import { requirement, type Severity } from '../../deployment/fix.js';
 import { bySeverity, fileRule } from '../rule.js';
 import { severityOfIgnored } from './misread-values.js';
@@ -29,6 +31,8 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
   const { version } = subject.configuration;
   const { namedRelease } = files.deployment.patroni;
   const placed = ({ path, text, harm, since }: Ignored, node?: string) => {
+    const written = node === undefined ? dynamic : nodes.find(({ name }) => name === node)?.written;
+    const move = since ? undefined : findMove(path, valueAt(written, path), node === undefined);
     const setting: Setting =
       node === undefined ? { of: 'dynamic', path, isAsStored: true } : { of: 'node', node, path };
     return {
@@ -36,6 +40,7 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
       harm,
       since,
       setting,
+      move,
       severity: harm ? SEVERITY_OF[harm] : severityOfIgnored(path.join(' '), subject),
     };
   };
@@ -60,6 +65,7 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
     severity: found[0].severity,
     text: `Patroni does not apply some settings: ${found.map(({ text, setting }) => withPlace(files, text, setting)).join('; ')}`,
     cause: found[0].setting,
+    ignored: all.flatMap(({ setting, text, move }) => (move ? { setting, text, move } : [])),
     rulesOut: found.some(({ harm }) => harm === 'stops') ? 'rto' : undefined,
     fix: {
       edits: [
@@ -71,6 +77,17 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
     },
   };
 });
+
+/** The edit that gives the dynamic configuration a misplaced value. Only a switch or a quantity is copied: it is no secret. */
+function findMove(path: readonly string[], value: unknown, isDynamic: boolean): (Edit & { of: 'dynamic' }) | undefined {
+  const name = path.at(-1) ?? '';
+  const isParameter = LOGGED_SETTINGS.some((one) => one.name === name && one.program === 'postgresql');
+  const ofPatroni = SCALAR_NAMES.includes(name) ? [name] : findFurtherPath(name);
+  const right = isParameter ? ['postgresql', 'parameters', name] : ofPatroni;
+  const isQuantity = typeof value === 'number' || (typeof value === 'string' && /^\d+[a-z]{0,3}$/i.test(value));
+  if (!right || (isDynamic && right.join() === path.join())) return undefined;
+  return isQuantity || typeof value === 'boolean' ? { of: 'dynamic', path: right, value } : undefined;
+}
 
 export const bootstrapDiffers = fileRule('bootstrap-differs', ({ nodes }) => {
   const [first, ...others] = nodes.flatMap((node) => {

@@ -11,7 +11,7 @@ import { applySet } from '../weigh/apply-set.js';
 import { describeTimers } from './describe-fix.js';
 import { listFileDoubts } from './list-doubts.js';
 import { listProxyRemarks } from './list-proxy-remarks.js';
-import { listUnsaved } from './list-unsaved.js';
+import { describeDifferences, findDifferences } from './list-differences.js';
 import { findReachableRtoMs } from './reachable-rto.js';
 import { listAccepted, listUntested } from './list-untested.js';
 import { listFileWarnings } from './list-warnings.js';
@@ -28,7 +28,8 @@ import { outlastRtoOnCluster } from './fit-failure.js';
  */
 export async function applyRules(scenario: Scenario, read: Partial<Input> = {}): Promise<void> {
   const formed = await askRules(scenario, read);
-  const question = { ...formed, reachableRtoMs: await findReachableRtoMs(formed) };
+  const differences = await findDifferences(formed, read);
+  const question = { ...formed, differences, reachableRtoMs: await findReachableRtoMs(formed) };
   const cluster = scenario.stack.project ? undefined : await tabulateCluster(question.input);
   scenario.filesSay = {
     ...(cluster && { cluster }),
@@ -36,7 +37,8 @@ export async function applyRules(scenario: Scenario, read: Partial<Input> = {}):
     doubts: listFileDoubts(question),
     settingLines: listSettingLines(question),
     timers: describeTimers(question),
-    untested: [...(await listUnsaved(scenario, read.stack)), ...listUntested(question), ...listProxyRemarks(question)],
+    ...(differences && { differences }),
+    untested: [...describeDifferences(question), ...listUntested(question), ...listProxyRemarks(question)],
     accepted: listAccepted(question),
   };
   if (scenario.stack.project) outlastRtoOnCluster(scenario, question.standard);

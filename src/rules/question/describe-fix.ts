@@ -7,6 +7,7 @@ import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js
 import { labelOf } from '../../deployment/input/input.js';
 import { nameSettingKey, type FilesSay, type FixAdvice } from '../../scenario/file/files-say.js';
 import { formatBound } from '../../core/units.js';
+import { checkFix } from '../../verdict/explain/check-fix.js';
 import { DYNAMIC_SETTINGS } from '../../verdict/model/timer-changes.js';
 import type { Warning } from '../rule.js';
 import { describeAssumption } from '../weigh/assumptions.js';
@@ -25,13 +26,14 @@ export function describeFix(warning: Warning, question: Question): FixAdvice {
     ? [`Raise your RTO to ${formatBound(rtoMs)}, since the outage can still take almost that long.`]
     : [];
   if (!fix) return { changes: [whyNoFix, ...raise], ...(rtoMs && { rtoMs }), manual };
-  const { input } = question;
+  const { input, differences } = question;
+  const { isNeeded, edits, notes, set: ofFiles } = checkFix({ rule: about, edits: changing(fix.edits) }, differences);
+  if (!isNeeded) return { changes: notes, set: ofFiles, manual };
   // The question asks for that assumption.
   const preconditions = fix.preconditions.filter(({ text }) => !restsOn || text !== describeAssumption(restsOn));
   const listWith = (...states: Precondition['state'][]): string[] =>
     listTexts(preconditions.filter(({ state }) => states.includes(state)));
   const set = input.stack.project ? [] : fix.edits.flatMap(formatSetOption);
-  const edits = changing(fix.edits);
   return {
     changes: [
       ...describeEdits(
@@ -39,6 +41,7 @@ export function describeFix(warning: Warning, question: Question): FixAdvice {
         listBlamedLines(warning, question),
         input,
       ),
+      ...notes,
       ...raise,
     ],
     edits,

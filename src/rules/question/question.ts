@@ -1,4 +1,5 @@
 import type { Input } from '../../deployment/input/input.js';
+import type { FileDifferences } from '../../scenario/file/files-say.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { Warning } from '../rule.js';
 import { markAccepted } from '../weigh/acceptances.js';
@@ -19,6 +20,7 @@ export interface Question {
   asked: readonly ObjectiveName[];
   /** The RTO that the fixed files meet, where they still miss the user's. */
   reachableRtoMs?: number | undefined;
+  differences?: FileDifferences | undefined;
 }
 
 /** Applies the rules to the user's cluster as an audit does, for the one failure of the scenario. */

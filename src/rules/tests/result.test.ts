@@ -202,7 +202,7 @@ describe('a fix', () => {
   });
 
   it("replaces the user's own --set", async () => {
-    const { text } = await run(write(drop('strict')), { ...LIMITS, set: ['synchronous_mode=off', 'loop_wait=1'] });
+    const { text } = await run(write(ASYNCHRONOUS), { ...LIMITS, set: ['synchronous_mode=off', 'loop_wait=1'] });
     expect(text).toMatch(/\(--set synchronous_mode=off\).* --set synchronous_mode=on,loop_wait=1 /);
   });
 

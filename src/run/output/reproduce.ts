@@ -37,9 +37,12 @@ export async function commandsOf(
   const { verdict, timings, causes = [], questions, isApplicationTest } = result;
   const which = await scenarioArgument(file, result.scenario);
   const varies = verdict === 'pass' && timings.writeOutageMs && !result.needsAttach;
-  const fixes = causes.flatMap(({ mistake, fixes: own = [] }) => own.filter((fix) => mistake ?? isTimerFix(fix)));
-  // A warning without a fix has no cost.
-  const canRetry = !isApplicationTest && (questions !== undefined || fixes.some(({ cost }) => cost !== undefined));
+  const fixes = causes.flatMap(({ mistake, fixes: own = [] }) =>
+    own.filter((fix) => mistake ?? fix.set ?? isTimerFix(fix)),
+  );
+  // A warning without a fix has neither a cost nor values to try.
+  const hasTrial = fixes.some(({ cost, set }) => (cost ?? set) !== undefined);
+  const canRetry = !isApplicationTest && (questions !== undefined || hasTrial);
   return {
     ...(canRetry && { retry: formatRetry(which, result, fixes) }),
     reproduce: commandOf(which, result),

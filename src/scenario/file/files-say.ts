@@ -98,6 +98,24 @@ const doubtSchema = z.strictObject({
   mayCause: z.array(z.string()).describe('The kinds of harm that may come from the test cluster alone.'),
 });
 
+const value = z.union([z.string(), z.number(), z.boolean()]);
+
+const overrideSchema = z.strictObject({
+  name: z.string().describe('As `--set` names it.'),
+  written: value,
+  inForce: value,
+  at: z.array(z.string()),
+  by: z.string().describe('The option, or the scenario.'),
+});
+
+const differencesSchema = z.strictObject({
+  overrides: z.array(overrideSchema),
+  rulesOfOverrides: z.array(z.string()).describe('The rules that do not warn of the files without these.'),
+  ignored: z
+    .array(z.strictObject({ name: z.string(), text: z.string(), at: z.array(z.string()), fix: fixSchema }))
+    .describe('The settings that stand where Patroni does not read them.'),
+});
+
 /** `filesSay` of a scenario. With it, `replay` needs none of the user's files. */
 export const filesSaySchema = z
   .strictObject({
@@ -120,6 +138,7 @@ export const filesSaySchema = z
       })
       .optional()
       .describe("Where Patroni's timers are set, what puts them in force, and the election that they must outlast."),
+    differences: differencesSchema.optional().describe('The values in force that the files do not have.'),
     untested: z.array(remarkSchema).optional().describe('Weaknesses in this failure that a run need not meet.'),
     accepted: z.array(acceptanceSchema).optional().describe("The user's acceptances that concern this failure."),
   })
@@ -150,6 +169,8 @@ export type FileRemark = z.infer<typeof remarkSchema>;
 export type Acceptance = z.infer<typeof acceptanceSchema>;
 export type FileWarning = z.infer<typeof warningSchema>;
 export type FileDoubt = z.infer<typeof doubtSchema>;
+export type Override = z.infer<typeof overrideSchema>;
+export type FileDifferences = z.infer<typeof differencesSchema>;
 export type FilesSay = NonNullable<z.infer<typeof filesSaySchema>>;
 
 /** The key of a setting in `settingLines`: "ttl", "HAProxy rise". */

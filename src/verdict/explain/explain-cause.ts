@@ -1,7 +1,7 @@
 import type { Analysis } from '../measure/analysis.js';
 import { addFixes } from './add-fixes.js';
 import { diagnose, type Diagnosis } from './cause/diagnose.js';
-import { formatRemedies, splitRemedies } from './cause/remedy.js';
+import { blameIgnoredSetting, checkRemedies, formatRemedies, splitRemedies } from './cause/remedy.js';
 import type { Shown } from './cause/show-outage.js';
 import { describeTimeSpent, formatTimeSpent } from './cause/time-spent.js';
 import { durationOf, overlapMs } from '../../core/interval.js';
@@ -56,7 +56,8 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
   }
   if (first.check.name !== 'read-outage' && hasOwnReadOutage(analysis))
     all.push(...diagnoseCheck(failed.find(({ name }) => name === 'read-outage')));
-  const causes = all.map(({ check, shown, errors = [], sentences, remedies, isComplete }): Cause => {
+  const causes = all.map(({ check, shown, errors = [], sentences, remedies: general, isComplete }): Cause => {
+    const remedies = checkRemedies(general, analysis);
     const ofHangs = check.name === 'never-answered' ? analysis.unanswered?.bug : undefined;
     const proven = bugs.filter(
       ({ id, isShown, mayExplain }) => isShown && (id === ofHangs || mayExplain.includes(check.name)),
@@ -74,6 +75,7 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
       ...(observed !== '' && { observed }),
       ...((isComplete || ofHangs) && { isComplete: true as const }),
       ...(hasRemedy && { remedy: formatRemedies(remedies), fixes: splitRemedies(remedies) }),
+      ...blameIgnoredSetting(remedies, analysis),
     };
   });
   return { causes: addFixes(addMistakes(causes, failed, analysis), failed, analysis) };

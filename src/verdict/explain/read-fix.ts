@@ -3,12 +3,13 @@ import { getProcedure } from '../../cluster/procedures/registry.js';
 import { setCheck } from '../../cluster/source/edit.js';
 import type { FixAdvice } from '../../scenario/file/files-say.js';
 import type { Analysis } from '../measure/analysis.js';
+import { checkFix } from './check-fix.js';
 
 /** A write this close to a moment shows that the leader worked then. */
 const NEAR_MS = 1000;
 
 /** Returns the fix for a read outage in which HAProxy had no replica, while the leader worked. */
-export function findReadFix({ facts, readOutage: { main } }: Analysis): FixAdvice | undefined {
+export function findReadFix({ facts, scenario, readOutage: { main } }: Analysis): FixAdvice | undefined {
   const check = facts.config?.haproxy?.roCheck;
   if (!main || check === undefined || passedBy(check) !== 'replicas') return undefined;
   const middleMs = (main.fromMs + main.toMs) / 2;
@@ -19,11 +20,14 @@ export function findReadFix({ facts, readOutage: { main } }: Analysis): FixAdvic
   // The parameters, such as a limit of the lag, go on holding for the replicas.
   const [query = ''] = /\?\S*/.exec(check) ?? [];
   const { needs, costs } = getProcedure('reads-on-leader');
+  const draft = { edits: [setCheck('read', check, `/read-only${query}`)] };
+  const { isNeeded, edits, notes } = checkFix(draft, scenario.filesSay?.differences);
+  if (!isNeeded) return { changes: notes };
   return {
     changes: [
       `So that the leader takes reads while no replica can, let the port for reads check \`/read-only${query}\`.`,
     ],
-    edits: [setCheck('read', check, `/read-only${query}`)],
+    edits,
     checkFirst: [needs],
     cost: costs,
     needsEdit: true,

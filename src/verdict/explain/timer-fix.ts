@@ -11,6 +11,7 @@ import type { Analysis } from '../measure/analysis.js';
 import { configurationOfRun } from '../measure/cluster/configuration.js';
 import { adviseOnTimers, findWorstMs, roundUpRtoMs, type TimedOutage, type TimerAdvice } from '../model/adviser.js';
 import { failOverOnCrash, joinChanges, type TimedCluster } from '../model/timer-changes.js';
+import { checkFix } from './check-fix.js';
 import { timeCrashFailover } from './timed-outages.js';
 
 /** The adviser's answer for the outages of a run, as a fix. */
@@ -33,7 +34,8 @@ export function findTimerFix(
   const isOfTimers = outages.every(({ restMs }) => restMs <= USUAL_WORK_MS) && advice.remaining.length > 0;
   if (!advice.isEnough && !isOfTimers) return undefined;
   const fix = describeAdvice(advice, nowMs, analysis);
-  if (advice.isEnough) return fix;
+  const isNeedless = advice.changes.length > 0 && !fix.edits;
+  if (advice.isEnough || isNeedless) return fix;
   const rtoMs = analysis.scenario.userOptions?.rtoMs === limitMs ? roundUpRtoMs(advice.worstMs) : undefined;
   const named = advice.remaining.slice(0, NAMED_REMAINING).map(({ of, ms }) => `${formatDuration(ms)} for ${of}`);
   const remains = `No safe timers meet your limit. What remains is mostly ${formatList(named)}.`;
@@ -91,24 +93,27 @@ function adviseFailover(
 
 function describeAdvice({ changes, worstMs }: TimerAdvice, nowMs: number, { scenario }: Analysis): FixAdvice {
   const { filesSay, stack } = scenario;
-  const { edits, cost, preconditions } = joinChanges(changes);
+  const { edits: all, cost, preconditions } = joinChanges(changes);
+  const rule = changes.some(({ name }) => name === 'fail-over') ? 'slow-crash-recovery' : 'slow-failover';
+  const { isNeeded, edits, notes, set: ofFiles } = checkFix({ rule, edits: all }, filesSay?.differences);
   const listTexts = (wanted: string): string[] =>
     preconditions.flatMap(({ text, state }) => (state === wanted ? text : []));
   const dynamic = edits.filter((edit) => edit.of === 'dynamic');
-  const set = stack.project ? [] : dynamic.map(formatSetPair);
+  const set = stack.project ? [] : all.filter((edit) => edit.of === 'dynamic').map(formatSetPair);
   const gain = `Writes are then down for ${formatDuration(worstMs)} at worst, instead of ${formatDuration(nowMs)}.`;
-  const manual = `docs/reference/rules.md#${changes.some(({ name }) => name === 'fail-over') ? 'slow-crash-recovery' : 'slow-failover'}`;
+  const manual = `docs/reference/rules.md#${rule}`;
   const outage = { nowMs, worstMs };
   if (changes.length === 0) return { changes: [], outage, manual };
+  if (!isNeeded) return { changes: notes, set: ofFiles, manual };
   return {
-    changes: [...describeChanges(edits, scenario), gain],
+    changes: [...describeChanges(edits, scenario), gain, ...notes],
     edits,
     outage,
     checkFirst: listTexts('unverified'),
     caveats: listTexts('caveat'),
     cost,
     set,
-    ...(set.length < edits.length && { needsEdit: true }),
+    ...(set.length < all.length && { needsEdit: true }),
     apply: [
       ...(edits.some(({ of }) => of === 'proxy') ? ['Reload HAProxy.'] : []),
       ...(dynamic.length > 0

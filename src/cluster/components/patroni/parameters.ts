@@ -43,6 +43,11 @@ export const DEFAULT_PARAMETERS: Mapping = Object.fromEntries(
 export const RECOVERY_PARAMETER =
   /^(archive_cleanup_command|primary_(conninfo|slot_name)|(promote_)?trigger_file|recovery_(end_command|min_apply_delay|target\w*)|restore_command|standby_mode)$/;
 
+/** Whether a value in a node's own file takes the place of the dynamic one at this path. */
+export function mayNodeOverrule([section, key, name = '']: readonly string[]): boolean {
+  return section === 'postgresql' && !(key === 'parameters' && CLUSTER_WIDE.has(name));
+}
+
 /** Whether settings stand in the DCS or in a node's own file. */
 export type Level = 'dynamic' | 'local';
 

@@ -11,6 +11,7 @@ import {
   valueAt,
   withValue,
 } from '../../../cluster/components/patroni/node-config.js';
+import { mayNodeOverrule } from '../../../cluster/components/patroni/parameters.js';
 import { sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
 import { PATRONI_IN, withNamesOf } from '../../../cluster/components/patroni/versions.js';
 import { holdsDynamicConfig } from './file.js';
@@ -79,8 +80,7 @@ export function listAssignments(edit: Edit, node: string, loaded: LoadedDeployme
   const { path, value, old } = dynamic;
   const initial = { path: [...BOOTSTRAP, ...path], value, old: old && [...BOOTSTRAP, ...old] };
   if (edit.of === 'hba') return has(initial.path) ? [initial] : [];
-  // Below `postgresql`, a node's own value overrules the dynamic one.
-  return [...(has(BOOTSTRAP) ? [initial] : []), ...(path[0] === 'postgresql' && has(path) ? [dynamic] : [])];
+  return [...(has(BOOTSTRAP) ? [initial] : []), ...(mayNodeOverrule(path) && has(path) ? [dynamic] : [])];
 }
 
 function findDynamicAssignment(

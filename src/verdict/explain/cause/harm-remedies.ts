@@ -1,5 +1,6 @@
 import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
+import { setDynamic } from '../../../cluster/source/edit.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { isLostToFailover, isPreventableBySyncMode } from '../../checks/kinds/lost-writes.js';
 import { configurationOfRun } from '../../measure/cluster/configuration.js';
@@ -41,6 +42,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
   },
   {
     text: 'To keep an old leader from acknowledging writes, {do:synchronous-mode}.',
+    edits: [setDynamic('synchronous_mode', true)],
     rule: 'asynchronous',
     checks: SPLIT_BRAIN,
     when: ({ facts, leadership: { before, change }, splitBrain }) =>
@@ -48,12 +50,14 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
   },
   {
     text: 'So that Patroni promotes no node from an older timeline, {do:check-timeline}.',
+    edits: [setDynamic('check_timeline', true)],
     checks: ['lost-writes'],
     when: (analysis) =>
       findStalePromotion(analysis) !== undefined && !isTruthy(analysis.scenario.stack.patroni?.['check_timeline']),
   },
   {
     text: 'With asynchronous replication, a failover loses the writes that no replica has yet. To prevent that, {do:synchronous-mode}.',
+    edits: [setDynamic('synchronous_mode', true)],
     rule: 'asynchronous',
     checks: ['lost-writes'],
     when: (analysis) => isPreventableBySyncMode(analysis) && !isLostToStalePromotion(analysis),
@@ -81,6 +85,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
   },
   {
     text: 'A leader without a standby commits alone. To prevent that, {do:strict-on}.',
+    edits: [setDynamic('synchronous_mode_strict', true)],
     rule: 'not-strict',
     checks: ['lost-writes'],
     when: (analysis) =>

@@ -1,4 +1,5 @@
 import { scalarText, sectionOf } from '../../../cluster/components/patroni/values.js';
+import { setDynamic } from '../../../cluster/source/edit.js';
 import type { LogLine, LogTag } from '../../../history/events.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { configurationOfRun } from '../../measure/cluster/configuration.js';
@@ -29,6 +30,7 @@ const OF_OTHER_CLUSTER = 'system ID mismatch';
 export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
   {
     text: '{Do:more-wal-senders}.',
+    reliesOn: 'postgresql.parameters.max_wal_senders',
     when: ({ analysis, node }) => /exceeds "?max_wal_senders/.test(findError(analysis, node)),
   },
   {
@@ -50,6 +52,7 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
   },
   {
     text: 'To keep the WAL that is missing next time, {do:keep-wal}.',
+    edits: [setDynamic('postgresql.use_slots', true)],
     hazard: 'removed-wal',
     when: ({ analysis, obstacle, logs }) =>
       (obstacle === 'wal-removed' || logs.some(({ line }) => LACKS_WAL.test(line))) &&
@@ -57,6 +60,7 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
   },
   {
     text: '`use_pg_rewind` lets a diverged node come back by itself.',
+    edits: [setDynamic('postgresql.use_pg_rewind', true)],
     rule: 'no-rewind',
     when: ({ analysis, obstacle }) => obstacle === 'timeline-forked' && configurationOfRun(analysis)?.rewind === 'off',
   },

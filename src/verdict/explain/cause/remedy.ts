@@ -1,8 +1,10 @@
 import { expandProcedures, isDestructive, replaceReferences } from '../../../cluster/procedures/expand.js';
 import type { Procedure } from '../../../cluster/procedures/procedure.js';
-import type { FixAdvice } from '../../../scenario/file/files-say.js';
+import type { Edit } from '../../../cluster/source/edit.js';
+import type { FixAdvice, Mistake } from '../../../scenario/file/files-say.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { formatList } from '../../../core/words.js';
+import { checkFix } from '../check-fix.js';
 
 /** What to do about a cause, and where the manual has its preconditions and its cost. There is no default one. */
 export interface Remedy<Evidence = never> {
@@ -10,12 +12,44 @@ export interface Remedy<Evidence = never> {
   text: string;
   /** Whether the run shows, from its first step on, what this mends, in a state in which it could have helped. */
   when: (evidence: Evidence) => boolean;
+  /** The settings that it asks for. */
+  edits?: readonly Edit[];
+  /** The setting whose value in force it takes for granted, as `--set` names it. */
+  reliesOn?: string;
+  /** Whether the cluster has the hosts or programs that it asks for. `instead` is the remedy then, if there is one. */
+  isInPlace?: (analysis: Analysis) => boolean;
+  instead?: string;
   /** A rule of docs/reference/rules.md. */
   rule?: string;
   /** An anchor of docs/reference/findings.md. */
   hazard?: string;
   /** A built-in scenario that shows it. */
   scenario?: string;
+}
+
+/** Returns the remedies as far as the user's files need them. */
+export function checkRemedies(remedies: readonly Remedy[], analysis: Analysis): Remedy[] {
+  return remedies.flatMap((remedy) => {
+    const { text, rule, edits = [], isInPlace, instead, when } = remedy;
+    const draft = { rule, edits, isInPlace: isInPlace?.(analysis) };
+    const { isNeeded, notes } = checkFix(draft, analysis.scenario.filesSay?.differences);
+    if (isNeeded) return { ...remedy, text: [text, ...notes].join(' ') };
+    const rest = [instead ?? [], notes].flat().join(' ');
+    return rest === '' ? [] : { text: rest, when };
+  });
+}
+
+/** A remedy that works around a value in force gives way to the line by which the user meant to change that value. */
+export function blameIgnoredSetting(
+  remedies: readonly Remedy[],
+  { scenario }: Analysis,
+): { mistake: Mistake; remedy: string; fixes: FixAdvice[] } | undefined {
+  const { ignored = [] } = scenario.filesSay?.differences ?? {};
+  const found = ignored.find(({ name }) => remedies.some(({ reliesOn }) => reliesOn === name));
+  if (!found) return undefined;
+  const { text, at, fix } = found;
+  const remedy = [fix.changes, fix.checkFirst ?? [], fix.cost ?? []].flat().join(' ');
+  return { mistake: { rule: 'ignored-settings', text, at }, remedy, fixes: [fix] };
 }
 
 export function formatRemedies(remedies: readonly Remedy[]): string {

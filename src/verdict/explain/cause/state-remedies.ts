@@ -1,8 +1,11 @@
+import { setDynamic } from '../../../cluster/source/edit.js';
 import { HOLDUP_LINES, readHoldupLine, type HoldupLine } from '../../../history/holdup-lines.js';
 import { routeOf } from '../../../history/route.js';
 import { isAllOfDcs } from '../../../scenario/faults/kinds/partition.js';
 import { faultOf } from '../../../scenario/faults/registry.js';
 import { upperBound } from '../../checks/kinds/failover-time.js';
+import type { Analysis } from '../../measure/analysis.js';
+import { configurationOfRun } from '../../measure/cluster/configuration.js';
 import { findBar, findSyncKey, isLeftOutOfSyncKey } from '../../measure/cluster/sync-key.js';
 import { listRestarts } from '../../measure/events/restarts.js';
 import { overlapMs } from '../../../core/interval.js';
@@ -19,6 +22,8 @@ interface StateRemedy extends Remedy<State> {
 export const STATE_REMEDIES: readonly StateRemedy[] = [
   {
     text: 'Patroni promotes no node without its DCS. Bring members of the DCS back first, and place at least three so that no single failure takes a majority.',
+    isInPlace: hasSpreadDcs,
+    instead: 'Patroni promotes no node without its DCS. Bring members of the DCS back first.',
     rule: 'dcs-on-one-host',
     leader: ['stays', 'changes'],
     when: (state) =>
@@ -27,12 +32,14 @@ export const STATE_REMEDIES: readonly StateRemedy[] = [
   {
     text: 'So that a leader that reaches all members goes on without the DCS, {do:failsafe-mode}.',
     rule: 'no-failsafe',
+    edits: [setDynamic('failsafe_mode', true)],
     leader: ['stays'],
     when: (state) =>
       hasLogged(state, WITHOUT_DCS) && state.facts.config?.patroni.failsafeMode === false && reachesAllMembers(state),
   },
   {
     text: 'A leader goes on without its DCS for about `retry_timeout`. To outlast this fault, make that longer than the fault, and keep `ttl` at least `loop_wait` + 3 × `retry_timeout`. Every failover then takes longer.',
+    reliesOn: 'retry_timeout',
     leader: ['stays'],
     when: (state) => hasLogged(state, WITHOUT_DCS) && isShortFault(state) && !state.analysis.outage.neverEnded,
   },
@@ -44,6 +51,10 @@ export const STATE_REMEDIES: readonly StateRemedy[] = [
   },
   {
     text: 'Keep a second node running that may become the leader: without the tag `nofailover`, and with a `failover_priority` above 0.',
+    isInPlace: (analysis) =>
+      analysis.facts.patroniNodes.filter((node) => findBar(analysis, node, 0) !== 'nofailover').length > 1,
+    instead:
+      'This failure left only nodes with the tag `nofailover`. Keep a node that may become the leader where it does not reach, such as in another site.',
     rule: 'no-successor',
     leader: ['changes'],
     when: (state) => barsCandidate(state, 'nofailover') && !isPassedOver(state),
@@ -88,6 +99,7 @@ export const STATE_REMEDIES: readonly StateRemedy[] = [
   {
     text: 'Patroni keeps the key while it starts a stopped PostgreSQL again. To fail over at once, {do:fail-over-on-crash}.',
     rule: 'slow-crash-recovery',
+    edits: [setDynamic('primary_start_timeout', 0)],
     leader: ['changes'],
     when: (state) =>
       /changes|fails-over/.test(state.analysis.scenario.expect.leader) &&
@@ -114,12 +126,14 @@ export const STATE_REMEDIES: readonly StateRemedy[] = [
   },
   {
     text: 'So that commits wait for no standby alone, {do:quorum-commit}.',
+    edits: [setDynamic('synchronous_mode', 'quorum')],
     scenario: 'sync-standby-freeze',
     when: (state) =>
       !state.facts.config?.patroni.quorumCommit && hasLostSyncStandby(state) && !hasLostAllStandbys(state),
   },
   {
     text: "Keep the applications' pools below `max_connections`. Patroni does not fail over for that.",
+    reliesOn: 'postgresql.parameters.max_connections',
     scenario: 'connections-used-up',
     // Sessions also pile up behind commits that hang.
     when: (state) =>
@@ -132,10 +146,13 @@ export const STATE_REMEDIES: readonly StateRemedy[] = [
   },
   {
     text: 'After a login has failed, PgBouncer refuses its clients for `server_login_retry`. Set that to 1 s.',
+    isInPlace: ({ facts }) => (facts.config?.pgbouncer?.serverLoginRetryMs ?? Infinity) <= 1000,
     when: (state) => wasRefused(state, /server_login_retry/) && isServed(state) && isUntimedPause(state),
   },
   {
     text: 'Let a supervisor restart the proxy, and run a second one behind a virtual IP or a list of hosts.',
+    isInPlace: ({ scenario }) => Object.values(scenario.stack.layout?.proxies ?? {}).some((one) => one.isRestarted),
+    instead: 'Run a second proxy behind a virtual IP or a list of hosts.',
     rule: 'single-proxy',
     when: ({ answer, routersDown, facts }) =>
       answer?.kind === 'writes' && routersDown.length > 0 && !routeOf(facts.config).standbys?.length,
@@ -157,6 +174,12 @@ const WITHOUT_DCS = /self because DCS is not accessible/;
 const HANDOVER_MS = 5000;
 /** To outlast a longer fault would take a ttl above a minute. */
 const SHORT_FAULT_MS = 18_000;
+
+/** Whether the DCS has three members, and no rule has found a majority of them on one host. */
+function hasSpreadDcs(analysis: Analysis): boolean {
+  const { dcsMembers = 0 } = configurationOfRun(analysis) ?? {};
+  return dcsMembers > 2 && !analysis.scenario.filesSay?.warnings.some(({ rule }) => rule === 'dcs-on-one-host');
+}
 
 /** Whether the first leader logged that around the start of the outage, or until it lost its key. */
 function hasLogged({ outage, facts }: State, pattern: RegExp): boolean {
