@@ -1,4 +1,3 @@
-import { isIP } from 'node:net';
 import { Document, isMap, isScalar, isSeq } from 'yaml';
 import type { StatedCluster } from '../cluster/source/stated-cluster.js';
 import { isDcs } from '../cluster/components/dcs-models.js';
@@ -7,6 +6,7 @@ import { MOST_NODES } from '../cluster/topology/custom-parts.js';
 import { isMapping } from '../cluster/topology/pass-through-settings.js';
 import { didYouMean } from '../core/nearest.js';
 import { refusal, type Path, type Problem, type YamlSource } from '../core/yaml/source.js';
+import { isLocal, parseHost, parseSubnet } from '../cluster/source/addresses.js';
 
 /** The block of audit-answers.yaml that states the table of the cluster. */
 
@@ -31,8 +31,13 @@ export function formatRoute({ hops, to }: TableRoute): string {
 }
 
 /** Returns the block that states this table. A comment marks each line that has a guess. */
-export function formatBlock({ hosts, writes, reads }: ClusterTable): string {
-  const addresses = hosts.flatMap(({ name, address }) => (address ? [[name, address.value] as const] : []));
+export function formatBlock({ hosts, aliases = [], writes, reads }: ClusterTable): string {
+  const own = hosts.flatMap(({ name, address }) => (address ? { host: name, ...address } : []));
+  const byHost = Map.groupBy([...own, ...aliases], ({ host }) => host);
+  const addresses = [...byHost].map(([host, all]) => {
+    const values = [...new Set(all.map(({ value }) => value))];
+    return [host, values.length === 1 ? values[0] : values] as const;
+  });
   const document = new Document({
     [BLOCK_KEY]: {
       hosts: new Map(hosts.map(({ name, programs }) => [name, programs.map(({ program }) => program)])),
@@ -46,13 +51,9 @@ export function formatBlock({ hosts, writes, reads }: ClusterTable): string {
     if (isSeq(node) || isMap(node)) node.flow = true;
     if (isGuess && (isSeq(node) || isScalar(node))) node.comment = ' a guess';
   };
-  for (const { name, address, programs } of hosts) {
-    finish(
-      ['hosts', name],
-      programs.some(({ isGuess }) => isGuess),
-    );
-    if (address) finish(['addresses', name], address.isGuess);
-  }
+  const hasGuess = (all: readonly { isGuess?: true | undefined }[]): boolean => all.some(({ isGuess }) => isGuess);
+  for (const { name, programs } of hosts) finish(['hosts', name], hasGuess(programs));
+  for (const [name, all] of byHost) finish(['addresses', name], hasGuess(all));
   finish(['writes'], writes.isGuess);
   finish(['reads'], reads.isGuess);
   return document.toString({ lineWidth: 0, flowCollectionPadding: false }).trimEnd();
@@ -74,6 +75,7 @@ export function parseBlock(block: Record<string, unknown>, source: YamlSource): 
     ...(addresses !== undefined && { addresses: parseAddresses(addresses, refuse) }),
     ...(writes !== undefined && { writes: parseRoute('writes', writes, refuse) }),
     ...(reads !== undefined && { reads: parseRoute('reads', reads, refuse) }),
+    ends: { writes: findEnd(writes), reads: findEnd(reads) },
   };
   if (problems.length > 0) throw refusal(source.file, problems, 'ACCEPT');
   const paths = Object.entries(block).flatMap(([key, value]) => [
@@ -111,29 +113,35 @@ function parseHosts(value: unknown, refuse: Refuse): NonNullable<StatedCluster['
   return hosts;
 }
 
-function parseAddresses(value: unknown, refuse: Refuse): Record<string, string> {
+function parseAddresses(value: unknown, refuse: Refuse): Record<string, string[]> {
   const entries = isMapping(value)
     ? Object.entries(value)
-    : refuse(['addresses'], 'expected each host with its address, as in db1: 192.0.2.11');
-  return Object.fromEntries(
-    entries.flatMap(([name, address]) =>
-      typeof address === 'string' && isIP(address) !== 0
-        ? [[name, address] as const]
-        : refuse(['addresses', name], `expected an IP address, got ${JSON.stringify(address)}`),
-    ),
-  );
+    : refuse(['addresses'], 'expected each host with its addresses, as in db1: [192.0.2.11, db1.example.net]');
+  const parse = (name: string, written: unknown): string | [] => {
+    const text = typeof written === 'string' ? written : '';
+    const address = parseSubnet(text) && text.includes('/') ? text : parseHost(text);
+    if (address !== undefined && !isLocal(address) && (parseSubnet(address) ?? /[a-z]/.test(address))) return address;
+    return refuse(['addresses', name], `expected an IP address, a network or a name, got ${JSON.stringify(written)}`);
+  };
+  return Object.fromEntries(entries.map(([name, list]) => [name, [list].flat().flatMap((one) => parse(name, one))]));
+}
+
+function splitRoute(route: string): string[] {
+  return route.split(/->|→/).map((step) => step.trim().toLowerCase());
+}
+
+function findEnd(route: unknown): string | undefined {
+  return ENDS.find((end) => typeof route === 'string' && splitRoute(route).at(-1) === end);
 }
 
 function parseRoute(key: string, value: unknown, refuse: Refuse): RouteHop[] {
   const example = 'as in pgbouncer:PORT -> haproxy:PORT -> leader';
   if (typeof value !== 'string') return refuse([key], `expected a route, ${example}`);
-  const steps = value
-    .toLowerCase()
-    .split(/->|→/)
-    .map((step) => step.trim());
-  return (ENDS.includes(steps.at(-1) ?? '') ? steps.slice(0, -1) : steps).flatMap((step) => {
-    const [, program = '', port] = /^([a-z-]+)(?: ?:(\d{1,5}))?$/.exec(step) ?? [];
-    if (HOPS.includes(program)) return { program, ...(port !== undefined && { port: Number(port) }) };
-    return refuse([key], `expected ${HOPS.join(', ')} on a route, ${example}, got ${step || 'nothing'}`);
-  });
+  return splitRoute(value)
+    .slice(0, findEnd(value) ? -1 : undefined)
+    .flatMap((step) => {
+      const [, program = '', port] = /^([a-z-]+)(?: ?:(\d{1,5}))?$/.exec(step) ?? [];
+      if (HOPS.includes(program)) return { program, ...(port !== undefined && { port: Number(port) }) };
+      return refuse([key], `expected ${HOPS.join(', ')} on a route, ${example}, got ${step || 'nothing'}`);
+    });
 }

@@ -6,6 +6,7 @@ import type { VirtualIpDeployment } from './programs/vip/load.js';
 import type { ClientPath, Placed } from '../cluster/topology/programs/way.js';
 import type { Sourced } from '../cluster/source/origin.js';
 import type { Launch } from '../cluster/source/source.js';
+import type { HbaRule } from '../cluster/topology/layout.js';
 
 /**
  * What the user has: hosts, the programs on each, and each program's own configuration, mistakes included. Sources fill
@@ -16,6 +17,8 @@ export interface Deployment extends Programs {
   clientPath: ClientPath<Placed>;
   /** Undefined where no source tells it. `hosts` then has the usual three members. */
   dcsSize: number | undefined;
+  /** By the host of a proxy whose address is known: the lines of pg_hba that cover it. */
+  proxyLogins?: ReadonlyMap<string, readonly HbaRule[]>;
 }
 
 /** A machine, a container or a pod. */

@@ -104,7 +104,8 @@ export class Hosts {
   at(written: string): string | undefined {
     const host = parseHost(written);
     if (host === undefined || isLocal(host)) return undefined;
-    return this.learned.get(host) ?? this.network.named(host)[0]?.node ?? this.membersAt(host)[0];
+    const stated = this.network.listStatedOwners(host).flatMap((name) => this.labelled.get(name.toLowerCase()) ?? []);
+    return this.learned.get(host) ?? this.network.named(host)[0]?.node ?? this.membersAt(host)[0] ?? stated[0];
   }
 
   /** The members of the DCS at an address, or on the host with that stand-in. */

@@ -19,7 +19,8 @@ import { Hosts } from './hosts.js';
 import { PROGRAM_KINDS } from './registry.js';
 import { Findings } from '../cluster/source/section.js';
 import type { Source } from '../cluster/source/source.js';
-import { stateAddresses } from './own-addresses.js';
+import { resolveEdges, stateOwnAddresses } from './edges.js';
+import type { OpenEdge } from './graph.js';
 import { findSharedMachines, findSourceHost } from './shared-machines.js';
 import { StatedHosts } from './stated-hosts.js';
 import { placeInSites } from './sites.js';
@@ -39,6 +40,7 @@ export interface Loading extends Programs {
 export interface LoadedDeployment extends Deployment, Pick<Loading, 'parsed' | 'nodes' | 'statedHosts'> {
   /** The names that the paths of their files give to hosts: proxy1 is lb1. */
   hostLabels: ReadonlyMap<string, string>;
+  openEdges: readonly OpenEdge[];
 }
 
 /** Each program's files, parsed once. */
@@ -59,7 +61,7 @@ export async function loadDeployment(source: Source, findings: Findings): Promis
   const statedHosts = source.stated?.hosts && new StatedHosts(source.stated.hosts);
   const served = { ...placed, servers: resolveServers(placed), statedHosts };
   statedHosts?.placeNodes(placed.nodes);
-  stateAddresses(source, placed.nodes, statedHosts, findings);
+  stateOwnAddresses(served, findings);
   const withEtcd = { ...served, etcd: resolveEtcd(served) };
   const patroni = resolvePatroni(withEtcd);
   const withHosts = { ...withEtcd, patroni, hosts: new Hosts(placed.nodes.network, patroni.layout, statedHosts) };
@@ -81,7 +83,8 @@ export async function loadDeployment(source: Source, findings: Findings): Promis
     if (machines.length > 0) layout.sharedMachines = machines;
   }
   placeInSites(deployment, withHaproxy);
-  return { ...deployment, parsed, nodes, statedHosts, hostLabels: withHosts.hosts.listLabels() };
+  const loaded = { ...deployment, parsed, nodes, statedHosts, hostLabels: withHosts.hosts.listLabels() };
+  return { ...loaded, ...resolveEdges({ ...loaded, source }, findings) };
 }
 
 async function parseFiles(source: Source, findings: Findings): Promise<ParsedFiles> {

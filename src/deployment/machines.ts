@@ -43,6 +43,8 @@ export interface Machine extends Record<ServiceName, Service> {
   onHost?: NodeFacts | undefined;
   /** Its pg_hba.conf, its unit and its `custom_conf`, where the source has them. */
   hba?: readonly FileLine[] | undefined;
+  /** The address of each rule in the layout's pg_hba, as it is written. */
+  hbaAddresses?: { address: string | undefined; at: string }[];
   unit?: UnitFacts | undefined;
   customConf?: Section | undefined;
 }

@@ -35,12 +35,11 @@ export class Members {
   }
 
   /**
-   * The servers of a proxy's sections, by `keyOf`. Those of one section are different members. One that has neither the
-   * name nor the host of a member stands for the next member that no other server stands for: a proxy may know the
-   * nodes by other addresses. A further one becomes a member, unless these are complete. `sure` has those
-   * whose address decides it.
+   * Proposes a node for each server of a proxy's sections, by `keyOf`. Only the graph can prove that. Those of one section
+   * are different members, and a further one becomes a member unless these are complete. `sure` has those whose
+   * address decides it.
    */
-  match(
+  propose(
     sections: readonly (readonly KnownMember[])[],
     isComplete = false,
     sure: readonly [string, string][] = [],

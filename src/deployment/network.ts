@@ -5,10 +5,13 @@ import type { Address } from '../cluster/topology/layout.js';
 import { isSameHost, LOOPBACK, parseHost, type Endpoint } from '../cluster/source/addresses.js';
 import { isTrial, ownAddresses, readMachine, SERVICES, type Machine, type ServiceName } from './machines.js';
 import { StandIns } from './stand-ins.js';
+import { Graph } from './graph.js';
+import type { StatedCluster } from '../cluster/source/stated-cluster.js';
 
 /** The nodes of the user's cluster, and which of them is at an address. */
 export class Network {
   readonly standIns = new StandIns();
+  readonly graph = new Graph();
   readonly machines: Machine[];
   readonly isTrial: boolean;
 
@@ -17,7 +20,7 @@ export class Network {
     machines: readonly Machine[] = [],
     private readonly servers: readonly Server[] = [],
     readonly virtualIps: readonly string[] = [],
-    private readonly proxyHosts: readonly string[] = [],
+    private readonly others: { proxyHosts?: readonly string[]; stated?: StatedCluster['addresses'] } = {},
   ) {
     this.isTrial = isTrial(machines, servers);
     this.machines = machines.map((one) => ({
@@ -43,16 +46,24 @@ export class Network {
     return this.machines.filter(({ addresses }) => addresses.some((one) => isSameHost(one, host)));
   }
 
-  /** As `at`; else the node whose name or alias it is. */
+  /** As `at`; else the node whose name or alias it is, or to which the user's answers give it. */
   named(host: string): Machine[] {
-    const found = this.at(host);
-    return found.length > 0
-      ? found
-      : this.machines.filter(({ name, alias, onHost }) =>
-          [name, alias, onHost?.host.name, ...(onHost?.host.addresses ?? [])].some(
-            (one) => one && isSameHost(one.toLowerCase(), host),
-          ),
-        );
+    const findNamed = (wanted: string): Machine[] =>
+      this.machines.filter(({ name, alias, onHost }) =>
+        [name, alias, onHost?.host.name, ...(onHost?.host.addresses ?? [])].some(
+          (one) => one && isSameHost(one.toLowerCase(), wanted.toLowerCase()),
+        ),
+      );
+    const stated = this.listStatedOwners(host).flatMap(findNamed);
+    return [this.at(host), stated, findNamed(host)].find(({ length }) => length > 0) ?? [];
+  }
+
+  /** Returns the names of the hosts to which the user's answers give an address. */
+  listStatedOwners(written: string): string[] {
+    const host = parseHost(written) ?? written;
+    return Object.entries(this.others.stated ?? {}).flatMap(([name, addresses]) =>
+      addresses.some((one) => isSameHost(one, host)) ? name : [],
+    );
   }
 
   /** What listens at a port of a node; undefined where its file does not tell. */
@@ -78,7 +89,7 @@ export class Network {
 
   /** Whether a node announces its PostgreSQL at a proxy on another host, through which replicas reach the leader. */
   announcesProxy({ postgres: { announces }, addresses }: Machine): boolean {
-    return !!announces && this.proxyHosts.includes(announces.host) && !addresses.includes(announces.host);
+    return !!announces && !!this.others.proxyHosts?.includes(announces.host) && !addresses.includes(announces.host);
   }
 
   /** Whether all nodes announce this endpoint, although each has an address of its own. */

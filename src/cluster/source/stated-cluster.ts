@@ -3,13 +3,17 @@ import type { RouteHop } from '../topology/cluster-table.js';
 /** The block `cluster` of the user's answers: the table of the cluster, as the user has corrected it. */
 export interface StatedCluster {
   hosts?: readonly StatedHost[] | undefined;
-  /** By host: the address from which it connects to the others. */
-  addresses?: Readonly<Record<string, string>> | undefined;
+  /** By host, or `virtual-ip`: its IP addresses and names. A network stands for an address in it. */
+  addresses?: Readonly<Record<string, readonly string[]>> | undefined;
   writes?: readonly RouteHop[] | undefined;
   reads?: readonly RouteHop[] | undefined;
+  /** Where each route ends, if the block says so. */
+  ends?: Readonly<Record<'writes' | 'reads', string | undefined>> | undefined;
   /** The `file:line:column` of each key, such as `writes` and `hosts.db1`. */
   places?: Readonly<Record<string, string>> | undefined;
 }
+
+export const VIRTUAL_IP_KEY = 'virtual-ip';
 
 export interface StatedHost {
   name: string;

@@ -42,7 +42,7 @@ export const HOST_GUESSES = [
   'keepalived',
   'vip-manager',
 ] as const;
-const GUESSES = [...HOST_GUESSES, 'addresses', 'entry', 'route'] as const;
+const GUESSES = [...HOST_GUESSES, 'addresses', 'edges', 'entry', 'route'] as const;
 
 /** What `patroni-chaos import` changed or left out: reports list it, so that a reader knows how the stack differs. */
 export const changesSchema = z

@@ -28,6 +28,10 @@ const routeSchema = z.strictObject({
 
 export const clusterTableSchema = z.strictObject({
   hosts: z.array(hostSchema),
+  aliases: z
+    .array(z.strictObject({ host: z.string(), value: z.string(), isGuess }))
+    .optional()
+    .describe('Further addresses of a host or of the virtual IP, which no file gives it.'),
   writes: routeSchema,
   reads: routeSchema,
   assumedHaproxy: z
@@ -47,7 +51,13 @@ const ASSUMED_HAPROXY: [string, string] = [
 ];
 
 /** Returns a label and a text for each host and route. A guess ends in `?`. */
-export function listTableRows({ hosts, writes, reads, assumedHaproxy }: ClusterTable): [string, string][] {
+export function listTableRows({
+  hosts,
+  aliases = [],
+  writes,
+  reads,
+  assumedHaproxy,
+}: ClusterTable): [string, string][] {
   const mark = (text: string, guessed: boolean | undefined): string => (guessed ? `${text}?` : text);
   const hasSites = hosts.some(({ site }) => site !== undefined);
   const formatHost = ({ address, site, programs }: TableHost): string =>
@@ -63,6 +73,10 @@ export function listTableRows({ hosts, writes, reads, assumedHaproxy }: ClusterT
   };
   return [
     ...hosts.map((host): [string, string] => [mark(host.name, host.isGuess), formatHost(host)]),
+    ...[...Map.groupBy(aliases, ({ host }) => host)].map(([host, all], index): [string, string] => [
+      index === 0 ? 'addresses' : '',
+      `${host} is at ${all.map(({ value, isGuess: guessed }) => mark(value, guessed)).join(', ')}`,
+    ]),
     ['writes', formatRoute(writes)],
     ['reads', formatRoute(reads)],
     ...(assumedHaproxy === undefined ? [] : [ASSUMED_HAPROXY]),

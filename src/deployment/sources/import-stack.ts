@@ -9,6 +9,7 @@ import { UsageError } from '../../core/errors.js';
 import { checkStated } from './table/check-stated.js';
 import { deriveTwin, type StackInput } from './derive-twin.js';
 import { readSource, type Sources } from './read-source.js';
+import { UnknownPort } from '../../cluster/components/haproxy/source/choice.js';
 
 export type { Sources };
 
@@ -55,12 +56,22 @@ export async function applySubstitutes(imported: ImportedStack, substitutes: Sub
 
 /** Fills a deployment from a source, and derives its twin. @throws UsageError */
 export async function importSource(source: Source): Promise<ImportedStack> {
+  const imported = await loadSource(source).catch((error: unknown) => {
+    // A port of the answers gets its error from the comparison with the table, at its own line.
+    if (error instanceof UnknownPort && source.stated?.writes) return loadSource({ ...source, via: undefined });
+    throw error;
+  });
+  await checkStated(imported, loadSource);
+  return imported;
+}
+
+async function loadSource(source: Source): Promise<ImportedStack> {
   const findings = new Findings();
   const deployment = await loadDeployment(source, findings);
   const stack = deriveTwin(source, deployment, findings);
   const { nodes } = deployment;
   const { names, places } = nodes.network.standIns;
-  const imported = {
+  return {
     source,
     deployment,
     stack,
@@ -69,6 +80,4 @@ export async function importSource(source: Source): Promise<ImportedStack> {
     origins: findings.origins,
     legend: { names, places },
   };
-  checkStated(imported);
-  return imported;
 }

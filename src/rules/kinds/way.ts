@@ -120,6 +120,8 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
     (moment?.dead !== undefined && !moment.dead.program && nodeOn(files, moment.dead.host)?.mayLead === true);
   const certain = breaks.filter(({ flaw }) => !flaw.mayWork && !(flaw.isScriptable && files.isPathUntested));
   const isFatal = certain.some(({ moment }) => isOfFailover(moment));
+  // No run shows that the next proxy is refused, so the files decide it.
+  const locksOut = !isFatal && rule === 'hba-application' && certain.length > 0;
   const isOfDcs = !isFatal && moments.every(({ dead }) => dead?.host.startsWith('dcs'));
   const isRefused = whole.length > 0 && isRefusal && setting?.of === 'line';
   const ofRefusal = isRefused ? new RegExp(`programs.${setting.program}`) : undefined;
@@ -147,7 +149,8 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
     sign: isRefusal ? 'program-refuses' : 'no-way-in',
     logged: rule === 'hba-application' ? REFUSED_LOGIN : ofRefusal,
     deadRoutes: mergeDeadRoutes(whole.map((one) => findDeadRoutes(files, one))),
-    rulesOut: isFatal && assumption === undefined ? 'rto' : undefined,
+    rulesOut: (isFatal || locksOut) && assumption === undefined ? 'rto' : undefined,
+    ...(locksOut && { rulesOutIn: ['proxy-lost', 'holder-lost'] }),
     fix: flaws.map(({ remedy }) => toFix(remedy)).reduce(bothFixes),
   };
 }

@@ -2,7 +2,7 @@ import { DRILL_OPTION } from '../../cluster/source/facts.js';
 import { shellQuoted } from '../../core/shell.js';
 import { POSTGRES_CONF } from '../../deployment/sources/folder/postgres-conf.js';
 import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
-import { findHiddenVariables, findOverruling, isLeftOut } from '../weigh/untested.js';
+import { findHiddenVariables, findOverruling, isLeftOut, listOpenParts } from '../weigh/untested.js';
 import { formatAnyOf } from '../../deployment/describe.js';
 import { HOSTS_OF_SITES } from '../../deployment/sites.js';
 import { ANSWERS_FILE, isAnswerable } from '../../deployment/input/answers.js';
@@ -17,6 +17,7 @@ import { dropLine, listBlamedLines } from './blamed-lines.js';
 import { describeFileAnswer } from './describe-file-answer.js';
 import { describeFix } from './describe-fix.js';
 import type { Question } from './question.js';
+import { UNIT_OPTION } from '../../deployment/programs/etcd/source.js';
 
 /** Turns what a run cannot know into a question that a DBA can answer, with the step for each answer. */
 
@@ -48,12 +49,24 @@ interface Subject extends UntestedPart {
 
 type Ask = (subject: Subject, question: Question) => OpenQuestion;
 
-/** The assumptions that users meet most often, by their names. Any other is asked in the words of its difference. */
+/** The assumptions that users meet most often, by their names or options. Any other is asked in the words of its difference. */
 const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
   bind: (subject, question) => ({
     text: `Do your applications run on HAProxy's own host? It listens only there: ${subject.named}.`,
     ifSo: accept(subject.name, "the applications run on HAProxy's host", question),
     ifNot: { text: 'Bind that port to an address that they can reach, and reload HAProxy.' },
+  }),
+  ip_nonlocal_bind: ({ name, named }, question) => ({
+    text: `Does \`sysctl net.ipv4.ip_nonlocal_bind\` say 1 on each host of HAProxy? With the kernel's default, 0, HAProxy cannot start with ${named} while another host has that address.`,
+    ifSo: accept(name, 'it is 1 on each host of HAProxy', question),
+    ifNot: {
+      text: 'Set it to 1, now and in sysctl.conf. For an IPv6 address, the setting is net.ipv6.ip_nonlocal_bind.',
+    },
+  }),
+  [UNIT_OPTION]: ({ names, named, at, option }, question) => ({
+    text: `Does systemd read ${dropLine(at)}? Unlike a shell, it keeps a comment or a variable as part of the value of ${named}.`,
+    ifSo: state(option, question) ?? readCluster(option),
+    ifNot: accept(names, 'a shell or Compose reads it', question),
   }),
   [POSTGRES_CONF]: (subject, question) => ({
     text: `Does a node run with ${subject.named}? The test cluster does not. \`SHOW\` tells what is in force.`,
@@ -83,19 +96,25 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
   }),
 };
 
-/** Returns one question for each name and reason among these parts. Unread parts with one reason and step share theirs. */
+/**
+ * Returns the questions about these parts. All open parts that one answer settles share a question, whatever they
+ * affect.
+ */
 export function askAboutParts(parts: readonly UntestedPart[], question: Question): OpenQuestion[] {
-  const isShared = (part: UntestedPart): boolean =>
-    [askUnread, askUndeployed, askAboutDocument].includes(chooseAsk(part));
-  const keyOf = (part: UntestedPart): string =>
-    JSON.stringify([part.why, isShared(part) ? [part.option, part.changesSettings, !part.file] : part.name]);
-  return [...Map.groupBy(parts, keyOf).values()].flatMap((same) => {
+  const asksForAll = [askAssumed, askUnread, askUndeployed, askAboutDocument, ASSUMPTIONS[UNIT_OPTION]];
+  const keyOf = (part: UntestedPart): string => {
+    const { why, name, option, changesSettings, file } = part;
+    if (!asksForAll.includes(chooseAsk(part))) return JSON.stringify([why, name]);
+    const reason = chooseAsk(part) === askUnread && option === '--env-file FILE' ? '' : why;
+    return JSON.stringify([reason, option, changesSettings, !file]);
+  };
+  const all = Map.groupBy(listOpenParts(question.input), keyOf);
+  return [...new Set(parts.map(keyOf))].flatMap((key) => {
+    const same = all.get(key) ?? [];
     const [first] = same;
     if (!first) return [];
-    const detail = first.why.replace(
-      /^(assumed|left out|not read|not filled in|changed|added|kept, but in no drill): /,
-      '',
-    );
+    const fate = /^(assumed|left out|not read|not filled in|changed|added|kept, but in no drill): /;
+    const detail = [...new Set(same.map(({ why }) => why.replace(fate, '')))].join(', or ');
     const byName = Map.groupBy(same, ({ name }) => name);
     const files = [...new Set(same.flatMap(({ file }) => file ?? []))];
     const named = formatAnyOf([...byName.values()].map(nameParts));
@@ -107,7 +126,7 @@ export function askAboutParts(parts: readonly UntestedPart[], question: Question
 function chooseAsk(part: UntestedPart): Ask {
   if (part.guess === 'route') return askAboutDocument;
   if (part.kind === 'assumed' && part.file !== undefined) return askUndeployed;
-  if (part.kind === 'assumed') return ASSUMPTIONS[part.name] ?? askAssumed;
+  if (part.kind === 'assumed') return ASSUMPTIONS[part.name] ?? ASSUMPTIONS[part.option ?? ''] ?? askAssumed;
   if (part.kind !== 'unread' || isLeftOut(part)) return askUntested;
   return part.name === UNREAD_PATRONI ? askForPatroni : askUnread;
 }
@@ -125,11 +144,11 @@ export function listPartLines(parts: readonly UntestedPart[]): string[] {
   return [...new Set(parts.map(({ at }) => at).filter((at) => at !== 'not known'))];
 }
 
-function askAssumed({ name, named, detail, option, changesSettings }: Subject, question: Question): OpenQuestion {
+function askAssumed({ names, named, detail, option, changesSettings }: Subject, question: Question): OpenQuestion {
   const fact = state(option, question);
   return {
     text: `Is this assumption about ${named} true? ${sentence(detail)}`,
-    ifSo: changesSettings ? (fact ?? readCluster(option)) : accept(name, 'the assumption is true', question),
+    ifSo: changesSettings ? (fact ?? readCluster(option)) : accept(names, 'the assumption is true', question),
     ifNot: fact ?? { text: 'Correct your files, so that they show what your cluster runs with.' },
   };
 }

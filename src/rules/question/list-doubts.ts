@@ -27,7 +27,7 @@ export function listFileDoubts(question: Question): FileDoubt[] {
   const outlastsFiles = ({ kind }: Untested): boolean => kind !== 'assumed' && kind !== 'unread';
   if (question.input.awaitsFiles) return listOfParts(untested.filter(outlastsFiles), question);
   const isAsked = ({ isGuess }: Untested): boolean => !!isGuess && !!question.input.imported;
-  const guesses = untested.filter((one) => isAsked(one) && one.option !== CLUSTER_OPTION);
+  const guesses = untested.filter((one) => isAsked(one) && one.parts);
   return [
     ...askAboutGuesses(listOfParts(guesses, question), question),
     ...listOfParts(
@@ -50,7 +50,9 @@ const USED_IN: Readonly<Partial<Record<ClusterPart, readonly Situation[]>>> = {
   promotion: ['leader-gone', 'handover', 'standby-gone', 'postgres-dies', 'patroni-dies', 'dcs-gone', 'holder-lost'],
 };
 
-function isUsed({ part }: Untested, { failure, scenario }: Question): boolean {
+function isUsed({ part, option }: Untested, { failure, scenario }: Question): boolean {
+  // The twin has only our proposal for an open edge, and each run uses all of its edges.
+  if (option === CLUSTER_OPTION) return true;
   if (part === 'reads') return scenario.expect.readOutage !== 'any' || scenario.expect.staleReads !== undefined;
   return USED_IN[part]?.some((situation) => failure.situations.includes(situation)) ?? true;
 }

@@ -51,7 +51,7 @@ describe('a key that our tables lack', () => {
     ['a later one that is chosen', chosen('5.1.0'), false, false],
     ['a later one that runs', running('5.0.1'), false, false],
     ['a later one that the twin lacks', { ...running('5.1.0'), ...chosen('5.0.0') }, false, true],
-    ['no named release', {}, false, true],
+    ['no named release', {}, false, false],
   ])('with %s', async ([, options, isCalledUnknown, isAsked]) => {
     const { stack, ignored, asked } = await read(inDcs('synchronous_mode_remote: true'), options);
     expect(stack.patroni).toMatchObject({ synchronous_mode_remote: true });

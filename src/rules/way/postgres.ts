@@ -47,12 +47,14 @@ function notListening(files: Files, node: FileNode, { to }: Call): Flaw | undefi
  * No file names the applications' account. So a leader must admit some account from the last hop, and each one that
  * another leader admits. Where that hop has no known address, each network of a line stands for it.
  */
-function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call): Flaw | undefined {
+function notAdmitting(given: Files, leader: FileNode, { to, from, hasTls }: Call): Flaw | undefined {
+  const files = nameInHba(given, from);
+  const node = files.nodes.find(({ name }) => name === leader.name) ?? leader;
   const leaders = files.nodes.filter(
     ({ mayLead, postgres }) => mayLead && postgres?.hba?.every(({ method }) => method !== 'invalid'),
   );
   const rules = leaders.flatMap(({ postgres }) => postgres?.hba ?? []);
-  const hop = /^(loopback|socket)$/.test(to) ? to : from && nodeOn(files, from)?.name;
+  const hop = /^(loopback|socket)$/.test(to) ? to : from && (nodeOn(files, from)?.name ?? (files !== given && from));
   const networks = ['all', ...rules.flatMap((rule) => rule.from ?? []).filter((one) => one.startsWith('nobody'))];
   const sources = hop ? [hop] : [...new Set(networks), NODES_NETWORK];
   const logins = loginsIn(rules, sources, hasTls);
@@ -84,12 +86,27 @@ function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call):
   const type = hop === 'socket' ? 'local' : hasTls ? 'hostssl' : 'host';
   return {
     rule: 'hba-application',
-    remedy: `admit the applications from ${nodeOn(files, hop) ? 'each host of the proxy' : describeSource(files, hop)} by a \`${type}\` line with a password, at the top of ${describeHba(node)} on each node that can become the leader, and reload`,
+    remedy: `admit the applications from ${hop !== 'loopback' && hop !== 'socket' ? 'each host of the proxy' : describeSource(files, hop)} by a \`${type}\` line with a password, at the top of ${describeHba(node)} on each node that can become the leader, and reload`,
     fact: `pg_hba admits no application from ${describeSource(files, hop)}${how}, where the last proxy's connections come from`,
     route: 'the proxy',
     setting: refusalOf(files, { ...first, to: node }),
     mayWork: isByPeer || node.postgres?.hbaFrom === 'bootstrap',
   };
+}
+
+/** Returns the files with a proxy's own host in each line of pg_hba that covers it. They stay if its address is unknown. */
+function nameInHba(files: Files, host: string | undefined): Files {
+  const covering = host === undefined ? undefined : files.deployment.proxyLogins?.get(host);
+  if (!covering) return files;
+  const extend = <Node extends Pick<FileNode, 'postgres'>>(node: Node): Node => {
+    const hba = node.postgres?.hba?.map((rule) =>
+      covering.includes(rule) ? { ...rule, from: [...(rule.from ?? []), host] } : rule,
+    );
+    return { ...node, postgres: { ...node.postgres, hba } };
+  };
+  const nodes = files.nodes.map(extend);
+  const ofLayout = Object.fromEntries(nodes.map(({ name, postgres }) => [name, { postgres }]));
+  return { ...files, nodes, layout: { ...files.layout, nodes: ofLayout } };
 }
 
 /** Those that the lines name, without Patroni's own for replication and rewind. `all` stands for any other account. */

@@ -119,7 +119,10 @@ export async function weighUnknowns(
 export function markAgreed(untested: readonly Untested[], alternatives: readonly Alternatives[]): Untested[] {
   const marked = untested.map((part) => ({
     ...part,
-    agreed: alternatives.flatMap(({ option, objective, text }) => (option === part.option && !text ? objective : [])),
+    // Open edges share their option with the guesses about hosts, and no value of those closes them.
+    agreed: alternatives.flatMap(({ option, objective, text }) =>
+      option === part.option && option !== CLUSTER_OPTION && !text ? objective : [],
+    ),
   }));
   const turning = alternatives.filter(({ option, text }) => option === CLUSTER_OPTION && text !== undefined);
   if (turning.length === 0) return marked;
@@ -137,7 +140,8 @@ function isGuessed(input: Input, { subjects }: NonNullable<Unknown['guess']>): b
 
 /** Returns the objectives that a doubt with this option leaves undecided. */
 function listDependent(input: Input, warnings: readonly Warning[], option: string): ObjectiveName[] {
-  const ofParts = listOpenParts(input).flatMap((part) => (part.option === option ? AFFECTED[part.affects] : []));
+  const parts = listOpenParts(input).filter(({ guess }) => guess !== 'edges');
+  const ofParts = parts.flatMap((part) => (part.option === option ? AFFECTED[part.affects] : []));
   const ofWarnings = warnings.flatMap(({ restsOn, rulesOut }) => (restsOn?.option === option && rulesOut) || []);
   return [...new Set([...ofParts, ...ofWarnings])];
 }

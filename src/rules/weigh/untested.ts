@@ -1,5 +1,5 @@
 import type { Assumption, NextStep } from '../../cluster/source/origin.js';
-import { DRILL_OPTION } from '../../cluster/source/facts.js';
+import { CLUSTER_OPTION, DRILL_OPTION } from '../../cluster/source/facts.js';
 import { requirement } from '../../deployment/fix.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { isHarmless, type ClusterPart, type Change } from '../../cluster/topology/changes.js';
@@ -109,7 +109,7 @@ function explainParts(first: UntestedPart, same: readonly UntestedPart[], step: 
   const more = subjects.length > MOST_NAMED ? ` and ${subjects.length - MOST_NAMED} more` : '';
   const reason = `${LABELS[kind] ?? 'Not tested'}: ${subjects.slice(0, MOST_NAMED).join(', ')}${more}.`;
   const acceptable = same.some(({ changesSettings }) => changesSettings) ? undefined : same.map(({ name }) => name);
-  const isGuess = same.every(({ guess }) => guess === 'nodes' || guess === 'entry');
+  const isGuess = same.every(({ guess }) => guess === 'nodes' || guess === 'entry' || step.option === CLUSTER_OPTION);
   return { part: affects, kind, ...step, acceptable, reason, parts: same, ...(isGuess && { isGuess }) };
 }
 

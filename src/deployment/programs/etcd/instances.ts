@@ -30,6 +30,7 @@ import {
 } from './members.js';
 import { askForValue, placeOf, TIMERS, type EtcdSource, type Written } from './source.js';
 import { SPECIFIER, takesUrls, Translator } from './stand-ins.js';
+import type { Graph } from '../../graph.js';
 
 /** What is known of the user's etcd. */
 interface EtcdSources {
@@ -84,6 +85,7 @@ export function placeMembers(
     port: source && isWhole(source) ? clientPortsOf(source)[0] : undefined,
     ports: source && isWhole(source) ? clientPortsOf(source) : undefined,
   }));
+  for (const member of members) reportAddresses(member, members, network.graph, listed.isReal);
   const list = used.map((one) => settingOf(one, 'initial-cluster')).find(Boolean) ?? used[0]?.[0];
   const translator = new Translator(members, {
     standIns: network.standIns,
@@ -117,6 +119,40 @@ export function placeMembers(
       });
     },
   };
+}
+
+const SIDES = [
+  { service: 'client', listens: 'listen-client-urls', announces: 'advertise-client-urls' },
+  { service: 'peer', listens: 'listen-peer-urls', announces: 'initial-advertise-peer-urls' },
+] as const;
+
+/** Patroni dials what a member advertises to clients, and its peers dial the rest. */
+function reportAddresses(member: UsersMember, all: readonly UsersMember[], graph: Graph, isRunning: boolean): void {
+  const findHost = (one: UsersMember): string => `dcs${all.indexOf(one) + 1}`;
+  const { source, name = '' } = member;
+  const host = findHost(member);
+  graph.claim({ host, address: name, kind: 'name' });
+  for (const address of source ? [] : member.hosts) graph.claim({ host, address, kind: 'announced' });
+  if (!source) return;
+  graph.declare(host, source.launch.host, isRunning);
+  const list = (flag: string): { address: string; entry: string | undefined; was: string; at: string }[] => {
+    const setting = settingOf(source, flag);
+    const place = setting && { was: setting.name, at: placeOf(setting) };
+    return place ? urlsOf(source, flag).map((url) => ({ address: url.host, entry: url.name?.trim(), ...place })) : [];
+  };
+  for (const { service, listens, announces } of SIDES) {
+    for (const { address, at } of list(listens)) graph.claim({ host, address, service, kind: 'bound', at });
+    for (const { address, was, at } of list(announces)) {
+      if (all.some((other) => other !== member && other.hosts.includes(address) && !member.hosts.includes(address)))
+        continue;
+      graph.claim({ host, address, service, kind: 'announced', at });
+      graph.dial({ address, service, to: [host], was, at, affects: 'dcs' });
+    }
+  }
+  for (const { address, entry, was, at } of list('initial-cluster')) {
+    const to = all.filter((one) => one.name === entry || one.hosts.includes(address)).map(findHost);
+    if (to[0]) graph.dial({ address, service: 'peer', to, was, at, affects: 'dcs' });
+  }
 }
 
 /** Returns the placeholder in an address, which tells neither who the member is nor whom it reaches. */

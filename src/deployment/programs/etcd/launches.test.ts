@@ -48,8 +48,8 @@ it("blames the host that has another member's file", async () => {
   expect(await deploy(variables(2), variables(2), variables(3))).toEqual([3, ['host1'], []]);
 });
 
-it('assumes no member that a complete source lacks', async () => {
-  expect(await deploy(variables(1), variables(2))).toEqual([2, [], []]);
+it('assumes no member that a complete source lacks, and asks where its address leads', async () => {
+  expect(await deploy(variables(1), variables(2))).toEqual([2, [], ['server-address']]);
 });
 
 it.each([

@@ -66,6 +66,9 @@ export function sortFiles(files: readonly SourceFile[]): Record<'units' | 'varia
   };
 }
 
+/** Tells whether systemd reads a file of variables. */
+export const UNIT_OPTION = '--etcd UNIT';
+
 const parsedLaunches = new WeakMap<Launch, ParsedLaunch>();
 
 /** Returns the settings of a launch. With a YAML file, etcd ignores its flags and variables. @throws UsageError */
@@ -134,7 +137,7 @@ async function readCommand({ files, host, args, env, fileSystem }: Launch): Prom
       at: placeOf({ path: file, line }),
       was: name,
       why: 'assumed: a shell or Compose reads this file; systemd would keep a comment or a variable as part of the value',
-      ...{ kind: 'assumed', affects: 'dcs', name, option: '--etcd UNIT' },
+      ...{ kind: 'assumed', affects: 'dcs', name, option: UNIT_OPTION },
     }));
   return { settings: words ? [...pickVariables(command.env), ...parseFlags(words)] : [], differences };
 }

@@ -44,6 +44,20 @@ const LOCAL_CLIENTS: Reason = {
   affects: 'way',
 };
 
+/** The kernel's default is 0, with which HAProxy does not start on a host that lacks the address. */
+export const NONLOCAL_BIND = {
+  was: 'the bind to the virtual IP',
+  why: 'assumed: ip_nonlocal_bind is 1, without which HAProxy does not start on a host that lacks the address',
+  kind: 'assumed',
+  affects: 'way',
+  name: 'ip_nonlocal_bind',
+} as const;
+
+/** Such a bind takes an address that the host does not have. */
+export function isTransparent({ front, line }: Bind): boolean {
+  return front.lines.some(({ number, words }) => number === line && words.includes('transparent'));
+}
+
 export function listBinds(file: ParsedFile, plan?: HaproxyPlan): Bind[] {
   const fronts = file.sections.filter((one) => !plan?.foreign.has(one));
   return fronts.flatMap((front) =>

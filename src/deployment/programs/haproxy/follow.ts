@@ -19,7 +19,7 @@ import { isSameHost } from '../../../cluster/topology/programs/way.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { acceptsLeaderOnly } from '../../../cluster/components/haproxy/health-check.js';
 import { databaseListeners, useOf, type Listener as Section } from '../../../cluster/components/haproxy/listeners.js';
-import type { ResolvedBind } from './binds.js';
+import { isTransparent, type ResolvedBind } from './binds.js';
 import { findInstances, type HaproxyConfig } from './load.js';
 import { listServers } from './proxy-ports.js';
 
@@ -158,8 +158,6 @@ function checkVirtualIp({ files, proxy, all }: Hop, writePort: number | undefine
 /** Finds the proxies that bind the virtual IP on a host whose kernel allows that only while it has the address. */
 function checkSysctl({ files, all }: Hop): Flaw[] {
   const strict = files.deployment.virtualIp.controllers.filter((one) => one.allowsNonlocalBind === false);
-  const isTransparent = ({ front, line }: Bind): boolean =>
-    front.lines.some(({ number, words }) => number === line && words.includes('transparent'));
   return all
     .filter(({ host }) => strict.some((one) => one.host === host))
     .flatMap(({ binds }) => binds.find((one) => one.at === VIRTUAL_IP && !isTransparent(one)) ?? [])

@@ -183,11 +183,10 @@ function serverLine({ number, words }: ConfigLine, tokens: readonly string[], co
     // A node comes back with another address.
     return { text: `${lines[0]} resolvers docker init-addr none${tls.options}`, changes: [...changes, ...tls.changes] };
   });
-  const slots: Reason = { why: `assumed: ${servers.length} of its slots have a node`, kind: 'premise' };
   return {
     lines: all.map(({ text }) => text),
     changes: [
-      { was, ...(isTemplate ? slots : (servers[0]?.assumption ?? CONTAINER)) },
+      { was, ...(servers[0]?.assumption ?? CONTAINER) },
       ...(servers.some(({ hasUnknownPort }) => hasUnknownPort) ? [{ was, ...UNKNOWN_PORT }] : []),
       ...(all[0]?.changes ?? []),
     ],

@@ -16,8 +16,16 @@ import { portsOfPooler } from '../pgbouncer/source.js';
 import type { SettingOverrides } from '../../../cluster/components/settings.js';
 import type { VipController } from '../vip/load.js';
 import { readStackFile, type PortName } from '../../../cluster/components/haproxy/edit-file.js';
-import { listBinds, resolveBinds, type Bind, type BindSite, type ResolvedBind } from './binds.js';
-import { fileLineOf } from './files.js';
+import {
+  isTransparent,
+  listBinds,
+  NONLOCAL_BIND,
+  resolveBinds,
+  type Bind,
+  type BindSite,
+  type ResolvedBind,
+} from './binds.js';
+import { fileLineOf, shortPlace } from './files.js';
 import type { PlacedProxy } from './lines.js';
 import type { HaproxyPlan } from './plan.js';
 import { planProxy, type PlannedProxy } from './proxies.js';
@@ -62,7 +70,6 @@ export function resolveServers({
   const proxies = parsed.haproxy.proxies.map(({ launch, source: own }) => {
     const { changes, ...planned } = planProxy(own, parsed.pgbouncer, {
       ...nodes,
-      knownNames: launch.container?.knownNames,
       isComplete: source.isComplete || source.cluster !== undefined,
     });
     findings.changes.push(...changes);
@@ -116,16 +123,11 @@ export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
       { kind: 'premise', guess: 'route' },
     );
   const entrance: BindSite['entrance'] = isBehindPooler ? 'pooler' : hasAddress && !isApart ? 'virtual-ip' : 'direct';
-  if (
-    entrance === 'virtual-ip' &&
-    addresses.some((host) => hosts.vipAt(host)) &&
-    controllers.some((one) => one.allowsNonlocalBind === undefined)
-  )
-    findings.assume(
-      'net.ipv4.ip_nonlocal_bind',
-      '1, without which HAProxy does not start on a host that lacks the address',
-      { kind: 'premise', option: '--ssh HOST' },
-    );
+  for (const { source, binds } of entrance === 'virtual-ip' ? servers.proxies : []) {
+    const bind = binds.find((one) => one.use && hosts.vipAt(one.host) && !isTransparent(one));
+    if (bind && controllers.some((one) => one.allowsNonlocalBind === undefined))
+      findings.changes.push({ at: shortPlace(source, bind.line), ...NONLOCAL_BIND });
+  }
   const demandsTls = (node: string): boolean => {
     const restapi = (nodes.files.get(node) ?? [...nodes.files.values()][0])?.values['restapi'];
     return isTruthy(valueAt(restapi, ['certfile'])) || valueAt(restapi, ['listen']) === undefined;
@@ -138,6 +140,9 @@ export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
     const owner = all.find((one) => one.launch === launch && !one.isCopy)?.host ?? host;
     const isStated = owner.origin.kind === 'stated' && hosts.nodes.includes(owner.value);
     const binds = resolveBinds(proxy.binds, { hosts, owner: owner.value, isStated, entrance });
+    for (const { host: address, line, use } of isCopy ? [] : proxy.binds)
+      if (use && !hosts.vipAt(address) && (hosts.at(address) ?? host.value) === host.value)
+        hosts.network.graph.claim({ host: host.value, address, kind: 'bound', at: shortPlace(proxy.source, line) });
     const placed = { ...proxy, binds, demandsTls: patroni.tls.includes('rest') ? demandsTls : undefined };
     const locate = (line: number): Setting => ({ of: 'line', program: 'haproxy', ...fileLineOf(proxy.source, line) });
     return { host, launch, isCopy, config: { file: proxy.source, placed, binds, locate } };

@@ -84,8 +84,10 @@ function parseLaunch(launch: Launch, findings: Findings, reading: HaproxyReading
   if (host && !servesDatabase(files) && !files.some(({ text }) => text.includes('{{')))
     return leave(files[0].path, 'it has no port for PostgreSQL', 'unused');
   try {
-    const source = parsedLaunches.get(launch) ?? parseHaproxyFiles(files, variablesOf(env), reading);
-    parsedLaunches.set(launch, source);
+    const known = parsedLaunches.get(launch);
+    const isKnown = known && known.reading.via?.join() === reading.via?.join();
+    const source = isKnown ? known : parseHaproxyFiles(files, variablesOf(env), reading);
+    if (!known) parsedLaunches.set(launch, source);
     return [{ launch, source }];
   } catch (error) {
     if (!(error instanceof UnknownRoute)) throw error;

@@ -1,4 +1,4 @@
-import { valuesOf, type ConfigSection } from '../../../cluster/components/haproxy/config-file.js';
+import { after, valuesOf, type ConfigSection } from '../../../cluster/components/haproxy/config-file.js';
 import {
   boundPorts,
   isOfCluster,
@@ -14,6 +14,8 @@ import type { Network } from '../../network.js';
 import { learnAddresses, nodeAt, placeServers, type PlacedServer } from './servers.js';
 import type { PoolerPorts } from '../../../cluster/components/haproxy/source/choice.js';
 import { keyOf, type Members } from '../../members.js';
+import { shortPlace } from './files.js';
+import { findDnsName } from '../../../cluster/components/patroni/source/dns-name.js';
 
 /** What the sections of a haproxy.cfg are in the stack. */
 export interface HaproxyPlan {
@@ -33,14 +35,13 @@ interface Cluster {
   isComplete: boolean;
   network: Network;
   poolers: readonly PoolerPorts[];
-  /** The names that HAProxy's container can resolve. */
-  knownNames?: readonly string[] | undefined;
 }
 
 /** @throws UsageError `IMPORT_HAPROXY` for more servers than a stack has nodes. */
 export function planHaproxy(source: HaproxySource, cluster: Cluster): HaproxyPlan {
   const servers = memberServers(source, cluster);
   learnAddresses(servers.get(source.write.back) ?? [], cluster.network);
+  reportServers(source, servers, cluster.network);
   const extra = [...servers.values()].flat().find(({ node }) => node === `patroni${MOST_NODES + 1}`);
   if (extra) {
     const hint = "Add the URL of Patroni's REST API, which knows the members, or import a copy with fewer servers.";
@@ -51,9 +52,26 @@ export function planHaproxy(source: HaproxySource, cluster: Cluster): HaproxyPla
   return { servers, foreign, names: namesOf(source), ports: portsOf(source) };
 }
 
+/** Reports what the ports of the load dial. For writes, a server that is surely nobody's is a mistake, and no question. */
+function reportServers(source: HaproxySource, servers: HaproxyPlan['servers'], network: Network): void {
+  const { write, read } = source;
+  // Patroni itself registers these names: TAG.SCOPE.service.consul.
+  const registered = network.machines.flatMap(({ file }) => findDnsName(file?.values)?.replace(/^\w+\./, '') ?? []);
+  for (const back of new Set([write.back, read.back])) {
+    const affects = back === write.back ? 'way' : 'reads';
+    for (const { name, host, options, line, node, meant, reaches } of servers.get(back) ?? []) {
+      if ((affects === 'way' && !node.startsWith('patroni')) || registered.some((one) => host.endsWith(one))) continue;
+      const to = [node.startsWith('patroni') ? node : meant];
+      const dial = { to, was: `server ${name}`, at: shortPlace(source, line), affects } as const;
+      network.graph.dial({ ...dial, address: host, service: reaches ?? 'postgres' });
+      network.graph.dial({ ...dial, address: after(options, 'addr') ?? '', service: 'rest' });
+    }
+  }
+}
+
 function memberServers(
   { sections, write, read, others }: HaproxySource,
-  { members, isComplete, network, poolers, knownNames }: Cluster,
+  { members, isComplete, network, poolers }: Cluster,
 ): HaproxyPlan['servers'] {
   const asking = [
     ...[write, read, ...others].map(({ back }) => back),
@@ -70,7 +88,7 @@ function memberServers(
   // A single file without a name has made no member yet.
   const unnamed = known.flat().find((server) => members.count === 0 && keyOf(server) === sure[0]?.[0]);
   if (unnamed) members.add(unnamed);
-  const nodes = members.match(known, isComplete, sure);
+  const nodes = members.propose(known, isComplete, sure);
   const entries = sections.map((section) => {
     const found = serversOf(section, sections).flatMap((server) => {
       // A section with a check of another kind may lead to the same databases.
@@ -82,7 +100,7 @@ function memberServers(
         ? []
         : [{ ...server, ...portOfClient(server, section, [write, read, ...others]), node }];
     });
-    return [section, placeServers(found, network, poolers, knownNames)] as const;
+    return [section, placeServers(found, network, poolers)] as const;
   });
   return new Map(entries.filter(([, found]) => found.length > 0));
 }

@@ -23,7 +23,6 @@ interface Target {
   isComplete: boolean;
   network: Network;
   topology: Topology;
-  knownNames?: readonly string[] | undefined;
 }
 
 /** An HAProxy whose servers are matched with the members. */

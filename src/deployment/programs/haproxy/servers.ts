@@ -8,13 +8,13 @@ import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { after } from '../../../cluster/components/haproxy/config-file.js';
 import type { Server } from '../../../cluster/components/haproxy/servers.js';
 import type { PoolerPorts } from '../../../cluster/components/haproxy/source/choice.js';
-import { hasName } from '../../../cluster/source/container.js';
-import { formatList } from '../../../core/words.js';
 
 /** A server of HAProxy, and where it leads in the twin. */
 export interface PlacedServer extends Server {
   /** A node, or nobody<n>. */
   node: string;
+  /** The node that it stands for, also where its address is nobody's. */
+  meant: string;
   /** The node, with a suffix where a section has it twice. */
   twinName: string;
   /** What is at its port and at that of its check; undefined where the files do not tell. */
@@ -35,11 +35,10 @@ export const UNSEEN_POOLER = {
   option: '--pgbouncer FILE',
 } as const;
 
-const STRAY_SERVER = { kind: 'assumed', affects: 'way', name: 'server-address' } as const;
-
 /** The node that is surely at a server's address. On a host with several, the ports tell them apart. */
 export function nodeAt(server: Server, section: readonly Server[], network: Network): string | undefined {
-  const there = network.at(server.host);
+  const [named, second] = network.named(server.host);
+  const there = named && !second ? [named] : network.at(server.host);
   const isShared = there.length > 1 || section.some(({ host, port }) => host === server.host && port !== server.port);
   if (isShared) return there.find((one) => network.serviceAt(one, server.port, 'postgres') === 'postgres')?.node;
   // The slots of a template share one name.
@@ -54,12 +53,11 @@ export function placeServers(
   servers: readonly (Server & { node: string })[],
   network: Network,
   poolers: readonly PoolerPorts[],
-  knownNames: readonly string[] = [],
 ): PlacedServer[] {
   const sharesNetwork = servers.some(({ host }) => isIP(host) !== 0 && network.at(host).length > 0);
   const hostOf = (written: string, meant: string): string => {
     const host = parseHost(written) ?? '';
-    const there = network.at(host).map(({ node }) => node);
+    const there = network.named(host).map(({ node }) => node);
     if (there.length > 0) return there.includes(meant) || isIP(host) === 0 ? meant : (there[0] ?? meant);
     const isComparable = isIP(host) !== 0 && network.machine(meant).addresses.some((one) => isIP(one) === isIP(host));
     return sharesNetwork && isComparable && !isLocal(host) ? network.standIns.nameOf('nobody', host) : meant;
@@ -75,31 +73,20 @@ export function placeServers(
     const checked = checkHosts[index] ?? server.host;
     const checkHost = checked !== server.host && checksNodes ? hostOf(checked, server.node) : node;
     const isAt = (host: string): boolean => network.at(host).includes(machine);
-    const isGuess = node === server.node && machine.addresses.length > 0 && !isAt(server.host);
     const reaches = isAt(server.host) ? network.serviceAt(machine, server.port, 'postgres') : undefined;
     const checks = isAt(checked) ? network.serviceAt(machine, Number(server.checkPort), 'rest') : undefined;
     return {
       ...server,
       node,
+      meant: server.node,
       ...comparePorts({ ...server, reaches, checks }, servers, network),
       checkHost: checkHost === node ? undefined : checkHost,
-      isGuess,
     };
   });
-  const guess = describeGuess(
-    placed.filter(({ isGuess }) => isGuess),
-    network,
-  );
-  return placed.map(({ isGuess, hasUnknownPort, ...server }, index) => {
+  return placed.map(({ hasUnknownPort, ...server }, index) => {
     const earlier = placed.slice(0, index).filter(({ node }) => node === server.node).length;
     const twinName = earlier === 0 ? server.node : `${server.node}-${earlier + 1}`;
-    // Compose gives a node all its names, so one that it knows besides them may well lead elsewhere.
-    const doubt = hasName(knownNames, server.host) ? STRAY_SERVER : ({ kind: 'premise' } as const);
-    const named = {
-      ...server,
-      twinName,
-      assumption: isGuess ? { why: `assumed: ${guess}`, ...doubt } : undefined,
-    };
+    const named = { ...server, twinName };
     if (isPooler(server, placed, poolers, network)) return { ...named, reaches: 'pooler' };
     const isAstray =
       server.port === USUAL_PORTS.pgbouncer &&
@@ -120,17 +107,6 @@ export function placeServers(
         }
       : named;
   });
-}
-
-/** For servers at other addresses than their nodes announce. It names no address, since a stack file keeps it. */
-function describeGuess(servers: readonly (Server & { node: string })[], network: Network): string {
-  const nodes = servers.map(({ node }) => network.machine(node).name ?? node.replace('patroni', 'node'));
-  const [list, isOne] = [formatList(nodes), nodes.length === 1];
-  if (servers.every(({ host }, index) => host === nodes[index]))
-    return isOne ? `the name ${list} resolves to this node` : `the names ${list} resolve to these nodes`;
-  return isOne
-    ? `its address is another address of ${list}`
-    : `their addresses are other addresses of ${list}, in this order`;
 }
 
 /** Whether a server is one of the user's PgBouncers. On a host with several nodes, each has its own port. */

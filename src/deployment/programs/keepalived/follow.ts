@@ -10,6 +10,7 @@ import {
   nodeOn,
   TITLES,
   toFix,
+  VIRTUAL_IP,
   type Flaw,
   type Listener,
   type FailureCase,
@@ -24,6 +25,7 @@ import { passes } from '../../../cluster/components/keepalived/check.js';
 import type { Track } from '../../../cluster/components/keepalived/config-file.js';
 import { answerTo } from './probes.js';
 import { deafness, lastingMasters, listRouters, priorityOf, tracksOf, type Candidate, type Router } from './vrrp.js';
+import { ANSWERS, type Answer, type Probe } from '../../../cluster/components/keepalived/check.js';
 
 const TWO_HOLDERS = {
   title: 'Two hosts take the virtual IP at once',
@@ -207,11 +209,19 @@ class Round {
   }
 
   /** Undefined where the files do not tell. */
-  private isUp(router: Router, { kind, check: key, isReverse }: Track, moment: FailureCase): boolean | undefined {
+  private isUp(
+    router: Router,
+    { kind, check: key, isReverse, weight }: Track,
+    moment: FailureCase,
+  ): boolean | undefined {
     if (kind === 'interface') return !isReverse;
     const check = key && router.checks.get(key.value)?.check;
     const { files, listeners } = this;
-    const answers = new Map(check?.asks.map((one) => [one, answerTo(one, router.host, moment, { files, listeners })]));
+    // Without a weight, no host takes the virtual IP before this check passes, so nothing answers there.
+    const isUnheld = (one: Probe): boolean => weight.value === 0 && 'host' in one && one.host === VIRTUAL_IP;
+    const answer = (one: Probe): Answer | undefined =>
+      isUnheld(one) ? ANSWERS[one.kind].at(-1) : answerTo(one, router.host, moment, { files, listeners });
+    const answers = new Map(check?.asks.map((one) => [one, answer(one)]));
     if (!check || [...answers.values()].includes(undefined)) return undefined;
     return passes(check, (probe) => answers.get(probe) ?? 'none') !== isReverse;
   }

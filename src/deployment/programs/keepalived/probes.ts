@@ -1,5 +1,5 @@
 import { type Files, hasRestTls } from '../../files.js';
-import { isDead, leads, nodeOn, VIRTUAL_IP, type Listener, type FailureCase } from '../../hop.js';
+import { isDead, leads, needsLeader, nodeOn, VIRTUAL_IP, type Listener, type FailureCase } from '../../hop.js';
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import { isSameHost } from '../../../cluster/topology/programs/way.js';
 import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
@@ -14,8 +14,9 @@ export function answerTo(
   { files, listeners }: { files: Files; listeners: readonly Listener[] },
 ): Answer | undefined {
   const asked = 'host' in probe ? probe.host : own;
-  // Whichever host has the virtual IP, all that ask it get the same answer.
-  const host = asked === VIRTUAL_IP ? moment.leader.name : asked;
+  // Whichever host has the virtual IP, all that ask it get the same answer. At worst, that is the host that has failed.
+  const holder = files.way.movers.find((one) => isSameHost(one.host, moment.dead?.host ?? '', files.layout))?.host;
+  const host = asked === VIRTUAL_IP ? (needsLeader(files.way) ? moment.leader.name : (holder ?? own)) : asked;
   const node = isDead(files, moment, host) ? undefined : nodeOn(files, host);
   const role = leads(files, moment, host) ? 'primary' : 'replica';
   const runs = (isAsked: (one: Listener) => boolean): boolean | undefined => {

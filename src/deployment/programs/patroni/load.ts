@@ -120,12 +120,10 @@ export async function placeNodes({
     parsed.patroni.shown?.values ??
     nodes.map(({ values }) => bootstrapConfig(values)).find(isTruthy);
   for (const machine of machines) Object.assign(machine, await readOtherFiles(machine, dynamic, findings));
-  const network = new Network(
-    machines,
-    parsed.haproxy.haproxy?.write.servers,
-    parsed.virtualIp.addresses,
-    listOtherHosts(source, PROXY_NAMES),
-  );
+  const network = new Network(machines, parsed.haproxy.haproxy?.write.servers, parsed.virtualIp.addresses, {
+    proxyHosts: listOtherHosts(source, PROXY_NAMES),
+    stated: source.stated?.addresses,
+  });
   const dcs = takeDcs(nodes, parsed, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
   const releases = runningOf(readToldReleases(cluster), stated);

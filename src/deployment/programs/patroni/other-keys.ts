@@ -57,11 +57,7 @@ export function takeOtherKey(
   const isKept = isPortable(key, value, twin);
   const fate = isKept ? 'kept, but' : 'left out:';
   if (named === undefined)
-    section.note(key, {
-      why: `assumed: your Patroni does not read it; no release up to ${NEWEST_TESTED.patroni} does`,
-      kind: 'assumed',
-      option: RELEASE_OPTION,
-    });
+    section.note(key, { why: `${fate} no Patroni up to ${NEWEST_TESTED.patroni} reads it`, kind: 'ignored' });
   else if (!mayBeNew) section.note(key, { why: `${fate} Patroni ${named} has no such setting`, kind: 'ignored' });
   else if (!isKept) section.note(key, leaveUntested('cluster', `Patroni ${named} may read it, and ${WITHHELD}`));
   else if (running !== undefined && !isSince(runs, running))

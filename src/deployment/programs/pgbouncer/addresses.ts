@@ -105,8 +105,7 @@ function resolveKnown(entry: Database, site: Site): Upstream {
     const proxies = hostsWith(programs, 'haproxy');
     if (found[0] === OWN || /^(vip|nobody)/.test(target) || proxies.includes(target))
       return { hosts: standIns, ...ports };
-    const why = `assumed: HAProxy runs at this address; the twin has it on ${proxies.join(', ')}`;
-    return { hosts: proxies.slice(0, 1).map(addressStandIn), ...ports, fate: { why, kind: 'premise' } };
+    return { hosts: proxies.slice(0, 1).map(addressStandIn), ...ports };
   }
   if (!haproxy && entry.port === USUAL_PORTS.haproxy) return throughBalancer(site);
   const port = twinPort(target, entry.port, site);
@@ -168,7 +167,7 @@ function throughBalancer({ spareHost }: Site): Upstream {
   return { hosts: [addressStandIn(spareHost)], port: OUR_PROXY.port, balancer: spareHost, fate };
 }
 
-/** An address that no file has gets what would work there. Unless its port or its name tells, nothing is proved by that. */
+/** Proposes what would work at an address that no file has. */
 function unknownUpstream(entry: Database, site: Site): Upstream {
   const { haproxy, network, programs } = site;
   const isName = entry.hosts.every((host) => isIP(host) === 0 && parseHost(host) !== undefined);
@@ -181,19 +180,13 @@ function unknownUpstream(entry: Database, site: Site): Upstream {
     const [proxy = site.spareHost] = hostsWith(programs, 'haproxy');
     const hosts = [addressStandIn(isName && hasAddress ? 'vip1' : proxy)];
     const ports = proxyPorts(entry, site);
-    const why = `assumed: its address is ${isName && hasAddress ? 'the virtual IP' : 'that of HAProxy'}`;
-    if (ports) return { hosts, ...ports, fate: { why, kind: 'premise' } };
-    if (entry.hosts.some(isNamedHaproxy)) return { hosts, port: CLOSED_PORT, fate: { why, kind: 'premise' } };
+    if (ports) return { hosts, ...ports };
+    if (entry.hosts.some(isNamedHaproxy)) return { hosts, port: CLOSED_PORT };
     const fate = guess("a balancer that leads to HAProxy's port for writes, although HAProxy does not have this port");
     return { hosts, ...portsFor(haproxy.write, haproxy.write.port, site), fate };
   }
   if (!hasAddress) return throughBalancer(site);
-  const fate: Fate = guess('its address leads to the virtual IP');
-  return {
-    hosts: [addressStandIn('vip1')],
-    port: twinPort('vip1', entry.port, site),
-    fate: isName ? { why: fate.why, kind: 'premise' } : fate,
-  };
+  return { hosts: [addressStandIn('vip1')], port: twinPort('vip1', entry.port, site) };
 }
 
 /** Returns the hosts of listen_addr as stand-ins. */

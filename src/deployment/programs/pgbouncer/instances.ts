@@ -10,7 +10,7 @@ import { MOVERS, type Program } from '../../../cluster/topology/programs/program
 import { parameterIn } from '../patroni/layout/context.js';
 import { listOf } from '../../../cluster/components/patroni/node-config.js';
 import { findMistakes } from './validate.js';
-import { resolveListenHosts, resolveListenPort, resolveUpstream, type Site } from './addresses.js';
+import { resolveListenHosts, resolveListenPort, resolveUpstream, type Site, type Upstream } from './addresses.js';
 import type { Entry, Pooler, PoolerConfig } from './config.js';
 import {
   entriesOfLoad,
@@ -23,6 +23,8 @@ import {
   type Surroundings,
 } from './place.js';
 import { formatPlace, type PgbouncerSource } from './source.js';
+import type { Database } from '../../../cluster/components/pgbouncer/config-file.js';
+import { hostOfStandIn } from '../../../cluster/topology/programs/stand-ins.js';
 
 interface Context extends Surroundings, Pick<Facts, 'entry'> {
   hosts: Hosts;
@@ -108,7 +110,9 @@ function resolveConfig(site: Site, context: Context): PoolerConfig {
     const isAside =
       FOR_READS.test(one.name) || context.hosts.namedIn(one.name) || !one.hosts.some((host) => hostAt(host, site));
     const use = one === write ? 'write' : one === read ? 'read' : isAside ? 'aside' : 'other';
-    return { ...one, ...resolveUpstream(one, site), use };
+    const upstream = resolveUpstream(one, site);
+    if (use === 'write' || use === 'read') reportEntry(one, upstream, use, site);
+    return { ...one, ...upstream, use };
   });
   const release = launch.release ?? context.release;
   return {
@@ -120,6 +124,17 @@ function resolveConfig(site: Site, context: Context): PoolerConfig {
       ? UNREAD_INCLUDE
       : undefined,
   };
+}
+
+/** Reports what an entry of the load dials, unless it has a question already or surely leads nowhere. */
+function reportEntry(entry: Database, { hosts, fate }: Upstream, use: 'write' | 'read', site: Site): void {
+  for (const [index, address] of entry.hosts.entries()) {
+    const host = hostOfStandIn(hosts[index] ?? hosts[0] ?? '');
+    const isCopy = site.owner !== undefined && site.owner !== site.host;
+    if (host === undefined || host.startsWith('nobody') || fate?.kind === 'assumed' || isCopy) continue;
+    const [at, affects] = [formatPlace(site.source, entry.line), use === 'write' ? 'way' : 'reads'] as const;
+    site.network.graph.dial({ address, service: 'upstream', to: [host], was: entry.name, at, affects });
+  }
 }
 
 /** Each given file is one host's own. Only a host without a file gets a copy. */

@@ -10,6 +10,7 @@ import type { Network } from '../../network.js';
 import type { PlacedServer } from '../haproxy/servers.js';
 import type { Members } from '../../members.js';
 import type { PgbouncerSource } from './source.js';
+import { VIRTUAL_IP_KEY } from '../../../cluster/source/stated-cluster.js';
 
 /** Which entries of a pgbouncer.ini the load takes, where they lead, and what follows for the host of PgBouncer. */
 
@@ -40,6 +41,7 @@ export function hostAt(written: string, around: Surroundings): string | undefine
     ([name, address]) => /^(vip|proxy|dcs)\d$/.test(name) && isSameHost(parseHost(address) ?? address, host ?? written),
   )?.[0];
   if (known?.startsWith('vip')) return known;
+  if (network.listStatedOwners(written).includes(VIRTUAL_IP_KEY)) return 'vip1';
   // A node whose file has placeholders is known only by its server.
   const served = serversOf(around).find((one) => one.host === written && one.node.startsWith('patroni'))?.node;
   return (

@@ -66,10 +66,8 @@ describe('the host of PgBouncer, and where it connects', () => {
 
     ['host=db1,db2', 6432, ON_NODES, 'patroni1.twin,patroni2.twin', 5432],
     ['host=127.0.0.1 port=5000', 5432, ['proxy1'], 'proxy1.twin', 5000],
-    ['host=192.0.2.30 port=5000', 5432, ['proxy2'], 'proxy1.twin', 5000],
     ['host=192.0.2.12', 0, ['proxy1'], 'patroni2.twin', 5432],
     // Mistakes.
-    ['host=192.0.2.30 port=5001', 5432, ['proxy2'], 'proxy1.twin', 5001],
     ['host=127.0.0.1 port=5002', 5432, ['proxy1'], 'proxy1.twin', 9],
     ['host=127.0.0.1 port=5433', 6432, ON_NODES, '127.0.0.1', 9],
     ['host=127.0.0.1 port=6432', 6432, ON_NODES, '127.0.0.1', 6432],
@@ -78,6 +76,16 @@ describe('the host of PgBouncer, and where it connects', () => {
   ])('%s, with HAProxy to %i', async (options, serverPort, hosts, target, port) => {
     const twin = await twinOf(ini(`shop = ${options}`), { serverPort });
     expect([twin.hosts, twin.write?.hosts.join(), twin.write?.port, twin.replaced]).toEqual([hosts, target, port, []]);
+  });
+
+  it.each([5000, 5001])("proposes HAProxy's port %i for an address that no file has, and asks", async (port) => {
+    const twin = await twinOf(ini(`shop = host=192.0.2.30 port=${port}`), { serverPort: 5432 });
+    expect([twin.hosts, twin.write?.hosts.join(), twin.write?.port, twin.replaced]).toEqual([
+      ['proxy2'],
+      'proxy1.twin',
+      port,
+      ['shop'],
+    ]);
   });
 
   it.each([

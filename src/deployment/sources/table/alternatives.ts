@@ -52,9 +52,9 @@ export const GUESSES: readonly Unknown[] = [
     listValues: (imported) => {
       const { source } = imported;
       const guessed = tabulateImport(imported).hosts.flatMap(({ name, address }) =>
-        address ? [[name, address.value] as const] : [],
+        address ? [[name, [address.value]] as const] : [],
       );
-      const stated = { addresses: Object.fromEntries(guessed) };
+      const stated = { addresses: { ...source.stated?.addresses, ...Object.fromEntries(guessed) } };
       return [
         { value: 'own addresses that pg_hba admits', source },
         { value: "the inventory's addresses", source: applyFacts(source, { stated }) },

@@ -1,34 +1,45 @@
 import { isDcs } from '../../../cluster/components/dcs-models.js';
-import { listStatedHosts, type StatedCluster } from '../../../cluster/source/stated-cluster.js';
+import { listStatedHosts, VIRTUAL_IP_KEY, type StatedCluster } from '../../../cluster/source/stated-cluster.js';
 import { programTitle } from '../../../cluster/components/process-models.js';
 import type { ClusterTable, RouteHop } from '../../../cluster/topology/cluster-table.js';
 import { isPooler } from '../../../cluster/topology/programs/program.js';
 import { UsageError } from '../../../core/errors.js';
 import type { ImportedStack } from '../import-stack.js';
 import { formatBlock, formatHops } from '../../answer-block.js';
-import { tabulateImport } from './tabulate.js';
+import { findHostName, tabulateImport } from './tabulate.js';
+import type { Source } from '../../../cluster/source/source.js';
+import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
+import { shortPlace } from '../../programs/haproxy/files.js';
+import { listHostNames } from '../../edges.js';
 
 /** The code of the error for answers that the files contradict. */
 export const CONTRADICTED = 'CLUSTER_CONTRADICTED';
 
 type Conflict = [key: string, message: string];
+type Reload = (source: Source) => Promise<ImportedStack>;
+
+const PASSING = { leader: 'the leader', replicas: 'replicas', all: 'every node', none: 'no node' };
+const ROUTES = ['writes', 'reads'] as const;
 
 /** @throws UsageError unless the test cluster is what the answers state, so that no answer is ignored. */
-export function checkStated(imported: ImportedStack): void {
+export async function checkStated(imported: ImportedStack, reload: Reload): Promise<void> {
   const { stated } = imported.source;
   if (!stated) return;
   const table = tabulateImport(imported);
-  const strangers = Object.keys(stated.addresses ?? {}).filter(
-    (name) => !table.hosts.some((host) => host.name === name && host.programs[0]?.program === 'patroni'),
-  );
+  const refused = compareAddresses(stated, table, imported);
+  const ofEnds = ROUTES.flatMap((key) => compareEnd(key, stated, imported));
   const conflicts = [
     ...compareHosts(stated, table, imported),
-    ...strangers.map((name): Conflict => [`addresses.${name}`, `expected the host of a Patroni node, got ${name}`]),
-    ...(['writes', 'reads'] as const).flatMap((key) => compareRoute(key, stated[key], table[key].hops)),
+    ...refused,
+    ...ROUTES.flatMap((key) => compareRoute(key, stated[key], table[key].hops)),
+    ...ofEnds,
   ];
   if (conflicts.length === 0) return;
+  const aliases = table.aliases?.filter(({ host }) => refused.every(([key]) => key !== `addresses.${host}`));
+  // The table has taken HAProxy's ports from the answers.
+  const nearest = ofEnds[0] ? tabulateImport(await reload({ ...imported.source, via: undefined })) : table;
   const lines = conflicts.map(([key, message]) => `${stated.places?.[key] ?? key}: ${message}`);
-  const block = formatBlock(table).replaceAll(/^/gm, '  ');
+  const block = formatBlock({ ...nearest, aliases }).replaceAll(/^/gm, '  ');
   throw new UsageError(lines.join('\n'), {
     code: CONTRADICTED,
     hint: `This is the nearest that your files allow:\n${block}`,
@@ -65,4 +76,46 @@ function compareRoute(key: string, stated: readonly RouteHop[] | undefined, actu
   if (!stated || (stated.length === actual.length && stated.every(isSame))) return [];
   const format = (hops: readonly RouteHop[]): string => formatHops(hops).join(' -> ') || 'no proxy';
   return [[key, `expected a route that your files make, such as ${format(actual)}, got ${format(stated)}`]];
+}
+
+function compareAddresses({ addresses = {} }: StatedCluster, table: ClusterTable, imported: ImportedStack): Conflict[] {
+  const { nodes, clientPath } = imported.deployment;
+  const { graph } = nodes.network;
+  const names = [...table.hosts.map(({ name }) => name), ...(clientPath.movers[0] ? [VIRTUAL_IP_KEY] : [])];
+  const ids = table.hosts.flatMap(({ programs }) => programs.map(({ id }) => id));
+  const claims = ids.flatMap((id) => graph.listAddresses(id));
+  const placed = { ...imported.deployment, source: imported.source };
+  return Object.entries(addresses).flatMap(([name, stated]): Conflict[] => {
+    const key = `addresses.${name}`;
+    const id = ids.find((one) => listHostNames(one, placed).includes(name));
+    const host = id === undefined ? name : findHostName(table.hosts, id);
+    if (!names.includes(host)) return [[key, `expected one of ${names.join(', ')}, got ${name}`]];
+    return stated.flatMap((address): Conflict[] => {
+      const owners = claims.filter((one) => one.address === address && one.kind !== 'name');
+      const [other] = owners.some((one) => findHostName(table.hosts, one.host) === host) ? [] : owners;
+      if (other?.at === undefined) return [];
+      const owner = findHostName(table.hosts, other.host);
+      return [[key, `expected an address of ${name}, got ${address}, which ${owner} has (${other.at})`]];
+    });
+  });
+}
+
+/** Compares where a route is said to end with the nodes that pass the check of its port. */
+function compareEnd(key: (typeof ROUTES)[number], stated: StatedCluster, { deployment }: ImportedStack): Conflict[] {
+  const end = stated.ends?.[key] ?? (key === 'writes' ? 'leader' : undefined);
+  if (key === 'writes' && end !== 'leader') return [[key, `expected writes to end at the leader, got ${end}`]];
+  const file = deployment.parsed.haproxy.haproxy;
+  const port = stated[key]?.find(({ program }) => program === 'haproxy')?.port;
+  const all = file ? [file.write, file.read, ...file.others] : [];
+  const listener = all.find((one) => one.port === port);
+  if (!file || !listener || end === undefined) return [];
+  const passing = passedBy(listener.check);
+  // Without any port that finds the leader, the mistake is in haproxy.cfg.
+  const isWrong =
+    end === 'leader'
+      ? passing !== 'leader' && all.some(({ check }) => passedBy(check) === 'leader')
+      : end === 'replicas' && passing === 'leader';
+  if (!isWrong) return [];
+  const actual = `which leads to ${PASSING[passing ?? 'none']} (${shortPlace(file, listener.checked.number)})`;
+  return [[key, `expected a port that leads to ${end === 'leader' ? PASSING.leader : end}, got ${port}, ${actual}`]];
 }

@@ -12,6 +12,7 @@ import type { Deployment, Host } from '../../deployment.js';
 import { findInventoryAddress } from '../../programs/patroni/layout/coverage.js';
 import { findSourceHost } from '../../shared-machines.js';
 import type { ImportedStack } from '../import-stack.js';
+import { VIRTUAL_IP_KEY } from '../../../cluster/source/stated-cluster.js';
 
 /** What the table is made of. A stack file has no `imported`, and so none of the user's names but those of the nodes. */
 interface Understood {
@@ -21,6 +22,8 @@ interface Understood {
   changes: readonly Change[];
   nameNode: (node: string) => string;
 }
+
+type Aliases = NonNullable<ClusterTable['aliases']>;
 
 export function tabulateImport(imported: ImportedStack): ClusterTable {
   const { deployment, stack, members } = imported;
@@ -40,7 +43,26 @@ export function tabulate(understood: Understood): ClusterTable {
     ({ host }) => listProgramsOnMachine(host, patroni.layout)[0],
   );
   const rows = [...machines.values()].map((programs) => tabulateHost(programs, understood));
-  return { hosts: numberNamesakes(rows), ...tabulateRoutes(understood) };
+  const named = numberNamesakes(rows);
+  const aliases = understood.imported ? listAliases(named, understood.imported) : [];
+  return { hosts: named, ...(aliases[0] && { aliases }), ...tabulateRoutes(understood) };
+}
+
+/** Returns the name that the table has for the host of a stand-in. */
+export function findHostName(hosts: readonly TableHost[], id: string): string {
+  const host = hosts.find(({ programs }) => programs.some((one) => one.id === id));
+  return host?.name ?? (id.startsWith('vip') ? VIRTUAL_IP_KEY : id);
+}
+
+/** The addresses of the answers, and those that would close the open edges. */
+function listAliases(hosts: readonly TableHost[], { source, deployment }: ImportedStack): Aliases {
+  const stated = Object.entries(source.stated?.addresses ?? {}).flatMap(([host, values]) =>
+    values.map((value) => ({ host, value })),
+  );
+  const proposed = deployment.openEdges.flatMap(({ to, address: value }) =>
+    to.map((id) => ({ host: findHostName(hosts, id), value, isGuess: true as const })),
+  );
+  return [...new Map([...stated, ...proposed].map((one) => [`${one.host} ${one.value}`, one])).values()];
 }
 
 /** Two nodes may have one name by mistake, and the answers need a key for each host. */
@@ -64,9 +86,9 @@ function tabulateHost(placed: Host['programs'], understood: Understood): TableHo
     ...(isGuessed({ program, host }, ids, understood) && { isGuess: true }),
   }));
   const machine = imported?.deployment.nodes.network.machines.find(({ node }) => ids.includes(node));
-  const stated = imported?.source.stated?.addresses?.[name];
-  const guessed = machine && hasGuess(understood, 'addresses') && findInventoryAddress(machine);
-  const address = stated === undefined ? guessed && { value: guessed, isGuess: true as const } : { value: stated };
+  const isStated = imported?.source.stated?.addresses?.[name] !== undefined;
+  const guessed = !isStated && machine && hasGuess(understood, 'addresses') && findInventoryAddress(machine);
+  const address = guessed && { value: guessed, isGuess: true as const };
   const isGuess = programs.every((one) => one.isGuess) && (known === undefined || !ids[0]?.startsWith('dcs'));
   const site = findSite(listSites(understood.deployment.patroni.layout), ids[0]);
   return {
@@ -150,7 +172,8 @@ function tabulateRoutes(understood: Understood): Pick<ClusterTable, 'writes' | '
     const index = hops.findIndex(({ program }) => program === atAddress);
     return movers[0] ? hops.toSpliced(index < 0 ? hops.length : index, 0, { program: movers[0].program }) : hops;
   };
-  const mark = (hasGuess(understood, 'route') || hasGuess(understood, 'entry')) && { isGuess: true as const };
+  const isOpen = understood.changes.some(({ guess, affects }) => guess === 'edges' && affects === 'way');
+  const mark = (isOpen || hasGuess(understood, 'route') || hasGuess(understood, 'entry')) && { isGuess: true as const };
   const writes: TableRoute = { hops: listHops(write?.port, upstream !== undefined), to: 'leader', ...mark };
   if (writes.hops.length === 0) return { writes, reads: { ...writes, to: 'any node' } };
   if (!read || read.back === write?.back) return { writes, reads: writes };

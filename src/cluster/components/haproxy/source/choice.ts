@@ -22,6 +22,8 @@ export interface PortSigns {
   pooler?: PoolerPorts | undefined;
 }
 
+export class UnknownPort extends UsageError {}
+
 const SIDE_NAME = /(^|[^a-z])(admin|dba|default|direct|offline|reports?|reporting|etl|analytics|backup)$/i;
 
 /**
@@ -83,7 +85,7 @@ function named(text: string | undefined, listeners: readonly Listener[], { poole
   const isInFront = pooler?.port === port && listeners.some((one) => pooler.upstreamPorts.includes(one.port));
   if (found || isInFront) return found;
   const known = new Set(listeners.map((one) => `${one.port} (${one.front.name})`));
-  throw new UsageError(`expected --via with a port of HAProxy that leads to this cluster, got ${text}`, {
+  throw new UnknownPort(`expected --via with a port of HAProxy that leads to this cluster, got ${text}`, {
     code: 'IMPORT_HAPROXY',
     hint: `There are: ${[...known].join(', ')}.`,
   });

@@ -58,6 +58,12 @@ interface Evidence {
 }
 
 export const USUAL_SIZE = 3;
+const LOCAL_GATEWAY = {
+  why: "assumed: a member of the DCS, or a gateway to it, listens on the node's loopback; no file has one there",
+  kind: 'assumed',
+  affects: 'dcs',
+  name: 'dcs-on-loopback',
+} as const;
 const RAFT = 'partner_addrs';
 
 /** The members of the DCS, where they run, and which of them each node lists. */
@@ -81,6 +87,10 @@ export function takeDcsMembers(
   const members = found.slice(0, MOST_NODES);
   if (listings[0]?.key === RAFT) placeRaft(members, listings, network);
   const stated = statedHosts?.placeMembers(members.map(({ host, beside }) => ({ host, node: beside?.node })));
+  for (const [index, member] of members.entries()) {
+    const node = statedHosts?.findStandIn(stated?.[index] ?? '');
+    member.beside ??= network.machines.find((one) => one.node === node);
+  }
   const size = isDeclared || (isWhole && !stated) ? Math.min(count, MOST_NODES) : stated?.length;
   if (count > MOST_NODES)
     findings.assume('members of the DCS', `${MOST_NODES} of ${count}, the maximum for a stack`, {
@@ -116,7 +126,6 @@ export function takeDcsMembers(
     const addresses = addressesOf(listing, members, network);
     standIns.locate(`nodes.${listing.machine.node}.dcs`, listing.place);
     if (addresses) listed.set(listing.machine.node, addresses);
-    else findings.assume('addresses of the DCS', 'they lead to all of its members', PREMISE);
   }
   const nodes = stated
     ? stated.map((host) => (host === undefined ? undefined : statedHosts?.findStandIn(host)))
@@ -197,7 +206,7 @@ function sharesHost(one: Member, other: Member): boolean {
   return one.beside || other.beside ? one.beside === other.beside : isSameHost(one.host, other.host);
 }
 
-/** All that the nodes list. A whole list that most nodes agree on is the DCS, and so is the longest among aliases. */
+/** All that the nodes list. A whole list is the DCS, best one that most nodes agree on, and so is the longest among aliases. */
 function membersIn(listings: readonly Listing[]): Member[] {
   const lists = listings.map(({ members }) => members).toSorted((a, b) => b.length - a.length);
   const [longest = []] = lists;
@@ -206,7 +215,7 @@ function membersIn(listings: readonly Listing[]): Member[] {
   const usual = lists.find(
     (list) => list.length === longest.length && lists.filter((one) => isWithin(list, one)).length > lists.length / 2,
   );
-  if (usual && usual.length >= USUAL_SIZE) return usual;
+  if (longest.length >= USUAL_SIZE) return usual ?? longest;
   const all = [...new Set(lists.flat())];
   const distinct = all.filter(
     (one) =>
@@ -227,21 +236,46 @@ function placeRaft(members: readonly Member[], listings: readonly Listing[], net
   }
 }
 
-/** Undefined where the files do not decide it: a single name may stand for all members. */
+/** Reports what a node dials. Returns undefined where no address decides it, so that the twin lists all members. */
 function addressesOf(listing: Listing, members: readonly Member[], network: Network): Address[] | undefined {
   const indexes = listing.members.map((one, position) => {
-    const there = members.filter((other) => sharesHost(one, other));
+    const owners = network.listStatedOwners(one.host);
+    const there = members.filter(
+      (other) => sharesHost(one, other) || (owners.length === 1 && owners[0] === other.host),
+    );
     return members.indexOf(there.find(({ port }) => port === one.port) ?? there[position] ?? there[0] ?? one);
   });
-  const isComparable = indexes.some((index) => index >= 0) && members.every(({ host }) => isIP(host) !== 0);
+  const hasAddresses = members.every(({ host }) => isIP(host) !== 0);
+  const unlisted = members.filter((_member, index) => !indexes.includes(index));
+  const section = dcsName(listing.machine) ?? '';
+  const dial = (address: string, to: string[]): void => {
+    const { machine, key, place } = listing;
+    if (machine.file)
+      network.graph.dial({ address, service: 'client', to, was: `${section}.${key}`, at: place.at, affects: 'dcs' });
+  };
   const addresses = listing.members.flatMap(({ host, port, beside }, position): Address[] => {
     const index = indexes[position] ?? -1;
     const isName = isIP(host) === 0;
-    if (index < 0) {
-      if (!isComparable || isName || host === LOOPBACK) return [];
-      return [
-        beside ? { host: beside.node, port: 'closed' } : { host: network.standIns.nameOf('nobody', host), port: 'dcs' },
-      ];
+    if (index >= 0) dial(host, [`dcs${index + 1}`]);
+    else if (host === LOOPBACK) {
+      listing.machine.file?.section(section).note(listing.key, LOCAL_GATEWAY);
+      return [];
+    } else if (beside && hasAddresses && !isName) {
+      // The members have other hosts than that node's, so nothing answers there.
+      return [{ host: beside.node, port: 'closed' }];
+    } else {
+      const meant = unlisted.splice(0, listing.length === 1 && !beside ? unlisted.length : 1);
+      // A member with a name of its own may be on the node that is dialled.
+      if (beside && meant[0]) {
+        meant[0].beside = beside;
+        dial(meant[0].host, [beside.node]);
+      } else
+        dial(
+          host,
+          (meant[0] ? meant : members).map((one) => `dcs${members.indexOf(one) + 1}`),
+        );
+      const isStranger = hasAddresses && !isName && indexes.some((one) => one >= 0);
+      return isStranger ? [{ host: network.standIns.nameOf('nobody', host), port: 'dcs' }] : [];
     }
     if (isName && !beside && members.length === 1 && listing.key !== 'hosts') return [];
     const isAlone = members.filter((one) => one.host === host).length < 2;

@@ -48,7 +48,12 @@ export function takeHba(context: NodeContext): Hba {
   for (const { line, place } of lines.filter((one) => one.line !== 'empty')) {
     if (typeof line !== 'string' && isRepeat(line)) continue;
     const rule = typeof line === 'string' ? INVALID : translate(line, { ...source, disputed }, context, assume);
-    if (rule) locate(`postgres.hba.${hba.push(rule) - 1}`, place);
+    if (!rule) continue;
+    locate(`postgres.hba.${hba.push(rule) - 1}`, place);
+    (context.machine.hbaAddresses ??= []).push({
+      address: typeof line === 'string' ? undefined : line.address,
+      at: place.at,
+    });
   }
   return { hba, hbaFrom: source.from };
 }

@@ -11,7 +11,7 @@ import { parameterIn, sectionWith, type NodeContext } from './context.js';
 import { hostsCovered, mirrored } from './coverage.js';
 import { takeArchive, takeVerifyClient } from './dependencies.js';
 import { takeHba } from './hba.js';
-import { listDeclaredNames, SECTION_OF, type ServiceName } from '../../../machines.js';
+import { SECTION_OF, type ServiceName } from '../../../machines.js';
 import { PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
 
 type Rest = NonNullable<NodeLayout['rest']>;
@@ -50,6 +50,7 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
   const { machine, network, findings, locate } = context;
   const announces = network.announcedBy(machine, service);
   const section = machine.file?.section(SECTION_OF[service]);
+  reportAddresses(context, service, announces);
   if (!section) return { announces };
   locate(`${service}.listens`, section.place('listen'));
   locate(`${service}.announces`, section.place(section.values['connect_address'] ? 'connect_address' : 'listen'));
@@ -68,8 +69,6 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
   const isForwarded = network.isForwarded(machine, service);
   if (isForwarded)
     section.note('connect_address', { why: 'assumed: it is forwarded to the address and port of listen', ...PREMISE });
-  else if (machine.addresses.filter((one) => !listDeclaredNames(machine).includes(one)).length > 1 && !network.isTrial)
-    findings.assume("several addresses in a node's file", 'they all lead to its host', PREMISE);
   const listens = machine[service].listens.map(({ host }) => {
     if (isWildcard(host) || network.isTrial) return 'all';
     if (network.virtualIps.includes(host))
@@ -79,6 +78,24 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
     return machine.addresses.includes(host) ? machine.node : (network.at(host)[0] ?? machine).node;
   });
   return { listens: listens.length > 0 ? [...new Set(listens)] : undefined, announces };
+}
+
+/** The other nodes dial what a node announces. `leadsTo` is undefined where that is a proxy or a virtual IP. */
+function reportAddresses({ machine, network }: NodeContext, service: ServiceName, leadsTo: Rest['announces']): void {
+  const { node: host, name = '', file, launch, onHost } = machine;
+  const { graph } = network;
+  const section = file?.section(SECTION_OF[service]);
+  const { listens, announces } = machine[service];
+  graph.declare(host, onHost?.host ?? launch?.host, onHost !== undefined);
+  graph.claim({ host, address: name, kind: 'name' });
+  for (const { host: address } of listens)
+    graph.claim({ host, address, service, kind: 'bound', at: section?.place('listen').at });
+  // The rules tell of a node that announces another one's address.
+  if (!announces || !leadsTo || (leadsTo.host !== host && leadsTo.host.startsWith('patroni'))) return;
+  const [address, at] = [announces.host, section?.place('connect_address').at];
+  if (leadsTo.host === host) graph.claim({ host, address, service, kind: 'announced', at });
+  const was = `${SECTION_OF[service]}.connect_address`;
+  if (at !== undefined) graph.dial({ address, service, to: [host], was, at, affects: 'promotion' });
 }
 
 function accountsOf(file: Section, { accounts, locate }: NodeContext): Postgres['accounts'] {
