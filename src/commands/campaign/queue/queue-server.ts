@@ -22,7 +22,7 @@ const PORT = 6543;
 const DATA = '/var/lib/postgresql/data';
 // No fsync: what is lost with the machine is run again. Each worker holds up to three connections.
 const START = `
-initdb --pgdata ${DATA} --username postgres --auth scram-sha-256 --pwfile <(echo "$QUEUE_PASSWORD")
+initdb --no-sync --pgdata ${DATA} --username postgres --auth scram-sha-256 --pwfile <(echo "$QUEUE_PASSWORD")
 echo 'host all all all scram-sha-256' >> ${DATA}/pg_hba.conf
 exec postgres -D ${DATA} -c listen_addresses='*' -p ${PORT} -c fsync=off -c max_connections=1000`;
 
