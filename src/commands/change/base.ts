@@ -4,12 +4,13 @@ import { UsageError } from '../../core/errors.js';
 import type { AccessListener } from '../../core/file-access.js';
 import { shownPath } from '../../core/shown-path.js';
 import { isWithin } from './paths.js';
+import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 
 /** The configuration before a change: a folder, or a revision that is checked out into one. */
 export interface Base {
   /** As the user has typed it: origin/main. */
   name: string;
-  /** Those of `--config` that it has, in its own place. None if the change adds the configuration. */
+  /** Where it has those of `--config`. One that the change adds is not there. */
   paths: string[];
   /** The files and folders that stand for each other. The first pair that contains a path counts, and else the last. */
   places: FilePair[];
@@ -23,6 +24,8 @@ export interface Base {
   fetch?: AccessListener;
   /** Of the change's files that it lacks, returns those that the change has not added either, such as ignored ones. */
   listUntracked?: (paths: readonly string[]) => string[];
+  /** Gives it a copy of such a file. */
+  lend?: (pair: FilePair) => void;
 }
 
 /** The absolute paths of one file or folder on both sides. */
@@ -39,12 +42,16 @@ export function openFolder(name: string, paths: readonly string[]): Base {
   if (pairs.every(({ before, now }) => existsSync(before) && realpathSync(before) === realpathSync(now)))
     throw new UsageError(`expected --against with other files than those of --config, got ${name}`, INVALID_BASE);
   const [first = ''] = paths;
-  const isOfOnlyFolder = paths.length === 1 && statSync(first).isDirectory() && !hasCopy(name, first);
-  const whole = { now: resolve(isOfOnlyFolder ? first : '.'), before: resolve(isFile(name) ? dirname(name) : name) };
+  const folder = resolve(isFile(name) ? dirname(name) : name);
+  const isOfWorkingDirectory = !isFile(name) && hasCopy(name, first);
+  const own = isOfWorkingDirectory ? '.' : isFile(first) ? dirname(first) : first;
+  // Copies of single files need not come with the answers of the working directory.
+  const hasAnswers = isOfWorkingDirectory || existsSync(join(folder, ANSWERS_FILE));
+  const answers = { now: resolve(ANSWERS_FILE), before: resolve(hasAnswers ? folder : '.', ANSWERS_FILE) };
   return {
     name,
-    paths: pairs.flatMap(({ before }) => (existsSync(before) ? relative('.', before) || '.' : [])),
-    places: [...pairs, whole],
+    paths: pairs.map(({ before }) => relative('.', before) || '.'),
+    places: [...pairs, ...(paths.every(isFile) ? [answers] : []), { now: resolve(own), before: folder }],
     modeMask: 0o777,
   };
 }

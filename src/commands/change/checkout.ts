@@ -51,6 +51,14 @@ export class Checkout {
     for (const link of below.filter((one) => this.entries.get(one)?.kind === 'link')) this.follow(link);
   }
 
+  /** Adds a file that the commit lacks, unless the commit's links lead its place out of this folder. */
+  copyInto(from: string, to: string): void {
+    const real = this.follow(to);
+    if (real === undefined) return;
+    mkdirSync(dirname(real), { recursive: true });
+    copyFileSync(from, real);
+  }
+
   private open(workTree: string, root: string, commit: string): void {
     const repository = { workTree, root, commit, index: join(this.folder, `index-${this.entries.size}`) };
     // A Compose project may read only the files of its repository, which it knows by this folder.

@@ -9,7 +9,7 @@ import type { Scenario } from '../../scenario/file/schema.js';
 import { listChangedLines, type ConfigurationChange } from '../../verdict/report/changed-lines.js';
 import { findDelta, type Delta } from '../campaign/delta.js';
 import { showInBase, type Base } from './base.js';
-import type { EditedFile, Edits } from './edits.js';
+import type { EditedFile } from './edits.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 
 export interface ChangeDelta extends Delta {
@@ -31,12 +31,11 @@ const OF_KEPT: readonly Change['kind'][] = ['stand-in', 'equivalent', 'premise',
 export function findChangeDelta(
   base: Base,
   [before, now]: readonly [RecordedSide, RecordedSide],
-  edits: Edits,
+  edited: readonly EditedFile[],
 ): ChangeDelta {
-  const found = findDelta({ ...before, settings: {} }, { ...now, settings: {} });
-  const delta = edits.isBaseUnknown ? keepKnown(found, edits) : found;
+  const delta = findDelta({ ...before, settings: {} }, { ...now, settings: {} });
   const named = new Set(delta.changed.flatMap(({ at }) => at.map((place) => resolve(dropLine(place)))));
-  const others = edits.edited.filter((pair) => !named.has(pair.now) && !named.has(pair.before));
+  const others = edited.filter((pair) => !named.has(pair.now) && !named.has(pair.before));
   const show = (at: string): string => showInBase(base, at);
   const locate = <Item extends { at: string[] }>(item: Item): Item => ({ ...item, at: item.at.map(show) });
   const differences = [now, before]
@@ -57,13 +56,6 @@ export function findChangeDelta(
 export function describeTwin({ file: _file, places: _places, changes = [], ...stack }: Scenario['stack']): string {
   // An unused file is compared by its bytes.
   return JSON.stringify([stack, changes.flatMap(({ kind, was }) => (kind === 'unused' ? [] : [kind, was]))]);
-}
-
-/** What follows from a file without a version in the base may have been so before. */
-function keepKnown({ changed, newRisks }: Delta, { edited, unversioned }: Edits): Delta {
-  const isKnown = ({ at }: { at: string[] }): boolean =>
-    edited.length > 0 && at.some((place) => !unversioned.some((path) => path.endsWith(`/${dropLine(place)}`)));
-  return { changed: changed.filter(isKnown), newRisks: newRisks.filter(isKnown), removedRisks: [] };
 }
 
 /** A file is named as a whole if none of its lines can be shown. */

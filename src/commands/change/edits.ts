@@ -39,7 +39,7 @@ export async function findEdits(
   [before, now]: [BaseSide, Side],
   outputs: readonly string[],
 ): Promise<Edits> {
-  const { opened, borrowed } = before;
+  const { opened, borrowed, untracked } = before;
   const [ofBase, ofChange] = [opened, now.opened].map((files) => new Set(files.keys().map(followLinks)));
   const isUsed = (pair: FilePair): boolean => now.opened.get(pair.now) === 'read' || opened.get(pair.before) === 'read';
   const ours = listOwnFolders(base, outputs);
@@ -52,12 +52,9 @@ export async function findEdits(
     ...opened.keys().flatMap((path) => (ofChange?.has(followLinks(path)) ? [] : [pairPath(base, 'before', path)])),
   ];
   const pairs = distinctBy(all, (pair) => pair.now).filter((pair) => !SYSTEM_PROGRAM.test(pair.now) && counts(pair));
-  for (const pair of pairs) base.fetch?.(pair.before, 'read');
 
   const isShared = (pair: FilePair): boolean =>
     existsSync(pair.now) && (ofBase?.has(followLinks(pair.now)) || followLinks(pair.before) === followLinks(pair.now));
-  const lacking = pairs.filter((pair) => !existsSync(pair.before) && existsSync(pair.now));
-  const untracked = new Set(base.listUntracked?.(lacking.map((pair) => pair.now)));
   const unversioned = new Set(pairs.filter((pair) => isShared(pair) || untracked.has(pair.now)));
   const isOfCluster = (pair: FilePair): boolean => isUsed(pair) && !borrowed.has(pair.now);
   const leftOut = listLeftOut(now);

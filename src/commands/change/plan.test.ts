@@ -141,6 +141,14 @@ describe('a file without a version in the base', () => {
       },
     ],
     [
+      'without which the base is not valid',
+      () => {
+        put('.gitignore', 'haproxy.cfg\n');
+        put('cluster/audit-answers.yaml', '--haproxy: haproxy.cfg\n');
+        git('rm', '--cached', 'cluster/haproxy.cfg');
+      },
+    ],
+    [
       'behind a link out of the repository',
       () => {
         renameSync('cluster/haproxy.cfg', '../haproxy.cfg');
@@ -193,13 +201,18 @@ it('checks out only what is read, asks no filter for an unchanged file, and leav
 
 it('has no base for a first commit, or for a folder that the change adds', async () => {
   enterRepository();
-  put('other/patroni.yml', 'scope: other\n');
-  const bases = [
-    await findBase('HEAD~1', ['cluster']),
-    await findBase('0'.repeat(40), ['cluster']),
-    await findBase('main', ['other']),
-  ];
-  expect(bases.map(({ paths }) => paths)).toEqual([[], [], []]);
+  cpSync('cluster', 'other', { recursive: true });
+  const plans = [await plan('HEAD~1'), await plan('0'.repeat(40)), await plan('main', { config: ['other'] })];
+  for (const { facts, isUntouched } of plans)
+    expect([facts.whyNoBase, isUntouched]).toEqual([expect.stringContaining('does not have'), false]);
+});
+
+it('gives copies of single files the answers of the working directory, and says so', async () => {
+  enterRepository();
+  cpSync('cluster/db1.yml', 'before/db1.yml');
+  put('audit-answers.yaml', '--nodes: 3\n');
+  const { facts, pairs } = await plan('before', { config: ['cluster/db1.yml'] });
+  expect([facts.unversioned, facts.changed, typeof pairs[0]?.before]).toEqual([['audit-answers.yaml'], [], 'object']);
 });
 
 it.each(['mian', '--output=x', 'origin/main'])('refuses the unknown revision %s', async (name) => {

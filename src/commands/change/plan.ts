@@ -57,7 +57,11 @@ export async function planChange(base: Base, now: Side, options: PlanOptions): P
   const first = pairs.find((pair) => typeof pair.before === 'object');
   const delta =
     typeof first?.before === 'object'
-      ? findChangeDelta(base, [await record(before.choices, first.before), await record(now.choices, first.now)], edits)
+      ? findChangeDelta(
+          base,
+          [await record(before.choices, first.before), await record(now.choices, first.now)],
+          edits.edited,
+        )
       : NO_DELTA;
   const unversioned = edits.unversioned.map((path) => shownPath(path));
   const whyNoBase = edits.isBaseUnknown ? describeUnversioned(unversioned, base.name) : undefined;

@@ -37,17 +37,18 @@ async function openRevision(name: string, given: readonly string[]): Promise<Bas
   const checkout = new Checkout(await folderUntilExit(), top, commit);
   const { root } = checkout;
   const pairs = given.map((path) => ({ now: resolve(path), before: join(root, locateInRepository(path, top)) }));
-  for (const { before } of pairs) checkout.fetch(before, 'probe');
+  for (const { before } of pairs) checkout.fetch(before, 'walk');
   const isOutside = (path: string): boolean =>
     !isWithin(path, top) || checkout.missingSubmodules.some((folder) => isWithin(path, folder));
   return {
     name,
     root,
-    paths: pairs.flatMap(({ before }) => (existsSync(before) ? before : [])),
+    paths: pairs.map(({ before }) => before),
     places: [{ now: top, before: root }, ...pairs, { now: sep, before: sep }],
     modeMask: MODE_OF_GIT,
     ...(commit !== tip && { mergeBase: commit }),
     fetch: (path, access) => checkout.fetch(path, access),
+    lend: ({ now, before }) => checkout.copyInto(now, before),
     listUntracked: (paths) => {
       const outside = paths.filter((path) => isOutside(followLinks(path)));
       return [...outside, ...listIgnored(paths.filter((path) => !outside.includes(path)))];

@@ -32,7 +32,7 @@ const OTHERS = {
     'targets/lab/lab.ts',
   ],
   'in a temporary folder': [
-    'commands/change/revision.ts',
+    'commands/change/checkout.ts',
     'commands/library/vitest/attach-report.ts',
     'deployment/sources/compose/project-copy.ts',
     'infra/setup/throwaway-apt.ts',

@@ -72,6 +72,8 @@ export async function loadToRun(
   const options = { checksVersions, needsProxy, ...chosen, userStack, isToRun: true };
   const loaded = await (typeof source === 'string' ? loadScenarioFile(source, options) : scenarioFrom(source, options));
   const { scenario, builtIn } = loaded;
+  // The file of an earlier run may have it.
+  delete scenario.sideOf;
   if (profile !== undefined) scenario.stack.profile = profile;
   scenario.stack = await applySettings(scenario, { settings, furtherSettings }, options.checksVersions);
   refuseMasked(loaded);

@@ -14,8 +14,13 @@ export interface Entry {
 }
 
 const SKIPPED = ['.git', '.hg', '.svn', 'node_modules'];
-/** By the files that mark it: a Python environment, the results of a run and those of an audit. */
-const SKIPPED_WITH = [['pyvenv.cfg'], ['history.ndjson'], ['request.json', 'stack.yaml']];
+/** By the files that mark it: a Python environment, and the results of a run, a change or an audit. */
+const SKIPPED_WITH = [
+  ['pyvenv.cfg'],
+  ['history.ndjson'],
+  ['change.json', 'report.html'],
+  ['request.json', 'stack.yaml'],
+];
 /** All that counts in a data directory: the settings that Patroni does not write. */
 const NOT_OF_PATRONI = ['postgresql.auto.conf', 'postgresql.base.conf'];
 const MOST_ENTRIES = 200_000;
