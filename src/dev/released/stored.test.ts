@@ -160,6 +160,16 @@ it("a run of 806aae7a keeps its pass, its worst case and the user's names of the
   });
 });
 
+/** These records did not count the key of a killed Patroni. The first drill had no limit, and so no worst case either. */
+const WITH_LEADER_KEY: Readonly<Record<string, object>> = {
+  'drill/runs/patroni-killed': {
+    floorMs: expect.closeTo(20_343, 0),
+    unused: [{ of: 'the leader key' }, { of: "HAProxy's checks" }],
+    worstMs: expect.closeTo(20_521, 0),
+  },
+  'drill/runs/patroni-kill': { floorMs: expect.closeTo(18_475, 0) },
+};
+
 it.for([
   ['limits', 'c45e3fa0', 0],
   ['drill/runs/patroni-killed', 'c45e3fa0', 1],
@@ -175,10 +185,7 @@ it.for([
     expect(now).toMatchObject({
       // Only drills listed that the cluster had formed.
       checks: before.checks.flatMap(({ name, verdict }) => (name === 'cluster-forms' ? [] : { name, verdict })),
-      // That drill had no limit, so its record lacked the worst case.
-      outages: folder.endsWith('patroni-killed')
-        ? [{ ...before.outages[0], unused: [{ of: "HAProxy's checks" }], worstMs: expect.closeTo(19_999, 0) as number }]
-        : before.outages,
+      outages: before.outages.map((outage) => ({ ...outage, ...WITH_LEADER_KEY[folder] })),
     });
   },
 );

@@ -1,7 +1,9 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
-import { findPatroniDowntimeMs, racesKey } from '../../cluster/topology/twin/unit.js';
+import { downtimeMs, racesKey, sparesPostgres } from '../../cluster/topology/twin/unit.js';
 import { sleep } from '../../core/wait.js';
-import type { FaultStep } from '../../scenario/file/schema.js';
+import type { Timing } from '../../scenario/faults/fault.js';
+import { traitsOf } from '../../scenario/faults/registry.js';
+import type { FaultStep, Scenario } from '../../scenario/file/schema.js';
 import { findReactionMs, isLasting } from '../../scenario/file/worst-case.js';
 import { findNextCycleMs } from '../../verdict/measure/failover/harmless-cut.js';
 import type { ClusterView } from '../observe/view.js';
@@ -13,6 +15,10 @@ import type { FaultStage } from '../../history/fault-stage.js';
 
 /** A fault that aims at a cycle is asked for this long before it, since its injection takes time. */
 const BEFORE_CYCLE_MS = 1500;
+/** A fault that can wait on its node is asked for earlier, and strikes closer to the cycle. */
+const WAITING = { askedMs: 3000, strikesMs: 1000 };
+/** A busy leader uses its DCS this long before it logs the end of the cycle. */
+const CYCLE_MS = 300;
 /** Brief faults begin this much earlier than they must, so that the fault after them is ready for its cycle. */
 const MARGIN_MS = 800;
 /** A cycle that is this late has been held up by an earlier fault, and may never end. */
@@ -23,14 +29,22 @@ type AimContext = HaCycleContext & { view: ClusterView; record?: RecordEvent };
 /** Returns undefined unless the scenario is a worst case. */
 export function createAimer({ scenario, settings, loopShare }: RunOptions, context: AimContext): Aimer | undefined {
   if (!scenario.isWorstCase) return undefined;
-  const downMs = findPatroniDowntimeMs(scenario.stack.layout);
   const inForce = {
-    isRestartClose: racesKey(downMs, context) && downMs < findReactionMs(context),
+    isKeyRaced: isKeyRaced(scenario.stack, context),
     failsafeMode: settings.failsafeMode,
     primaryStartTimeoutMs: 1000 * settings.primaryStartTimeout,
     synchronousMode: settings.synchronousMode !== false,
   };
   return new Aimer(planAims(scenario.steps, inForce, loopShare !== undefined), context);
+}
+
+/** Whether the leader key can expire just before a killed Patroni is back, or while its PostgreSQL still runs. */
+function isKeyRaced({ layout, project }: Scenario['stack'], timers: AimContext): boolean {
+  const units = Object.values(layout?.nodes ?? {}).flatMap(({ unit }) => unit ?? []);
+  // Our own supervisor restarts Patroni at once. That of a running cluster may do anything.
+  if (units.length === 0) return project !== undefined;
+  const late = units.filter((unit) => racesKey(downtimeMs(unit), timers));
+  return late.some((unit) => sparesPostgres(unit) || downtimeMs(unit) < findReactionMs(timers));
 }
 
 /** Lets the faults of a worst case wait for their moment. */
@@ -46,21 +60,48 @@ export class Aimer {
 
   /**
    * Resolves at the fault's worst moment. `targets` are the nodes that it is about to hit.
-   * @returns by when the fault has to be in force, if it would be kinder after that. A lasting fault meets the next cycle.
+   * @returns by when the fault has to be in force, if it would be kinder after that. A lasting cut meets the next cycle.
    * @throws as awaitCycleEnd, for the first fault of a run
    */
-  async awaitMoment(step: FaultStep, targets: readonly StackNode[]): Promise<FaultStage['dueMs']> {
+  async awaitMoment(step: FaultStep, targets: readonly StackNode[], canWait = false): Promise<Timing | undefined> {
     const aim = this.aims.get(step);
     if (!aim) return undefined;
-    const wait = this.waits.get(aim) ?? this.wait(aim, targets).finally(() => this.waits.delete(aim));
+    const isAlone = [...this.aims.values()].filter((one) => one === aim).length === 1;
+    const waitsOnNode = canWait && isAlone && this.precedesCycle(step);
+    const beforeCycleMs = waitsOnNode ? WAITING.askedMs : BEFORE_CYCLE_MS;
+    const wait = this.waits.get(aim) ?? this.wait(aim, targets, beforeCycleMs).finally(() => this.waits.delete(aim));
     this.waits.set(aim, wait);
     await wait;
+    const { dueMs } = this;
     // In a loop that is shorter than an injection may take, no moment can be chosen.
-    const canMiss = aim.moment === 'before-leader-cycle' && this.context.loopWaitMs > BEFORE_CYCLE_MS;
-    return canMiss && aim.leadMs === 0 && !isLasting(step) ? this.dueMs : undefined;
+    const canMiss = this.precedesCycle(step) && this.context.loopWaitMs > BEFORE_CYCLE_MS;
+    if (!canMiss || (isLasting(step) && !traitsOf(step).killsPatroni)) return undefined;
+    if (!dueMs) return { dueMs: null };
+    return { dueMs: dueMs - CYCLE_MS, ...(waitsOnNode && { strikeMs: dueMs - WAITING.strikesMs }) };
   }
 
-  private async wait({ moment, leadMs, isDue }: Aim, [target]: readonly StackNode[]): Promise<void> {
+  /**
+   * Returns when the leader's Patroni meets a fault that has just been injected ahead of its cycle. Its hold counts from
+   * then, since the real fault can begin at that very moment. Undefined for other faults, and for one that came late.
+   */
+  findMeetingMs(step: FaultStep): number | undefined {
+    const { view, loopWaitMs } = this.context;
+    const { dueMs } = this;
+    if (!this.precedesCycle(step) || !dueMs || view.lastFaultAt > dueMs) return undefined;
+    // A short loop has cycles before the one that was aimed at.
+    return Math.min(dueMs, findNextCycleMs(dueMs, loopWaitMs, view.lastFaultAt));
+  }
+
+  private precedesCycle(step: FaultStep): boolean {
+    const aim = this.aims.get(step);
+    return aim?.moment === 'before-leader-cycle' && aim.leadMs === 0;
+  }
+
+  private async wait(
+    { moment, leadMs, isDue }: Aim,
+    [target]: readonly StackNode[],
+    beforeCycleMs: number,
+  ): Promise<void> {
     const { view, clock, signal, loopWaitMs } = this.context;
     const node = moment === 'after-own-cycle' && !isDue && leadMs === 0 ? target?.name : view.leader;
     if (!isDue) this.dueMs = undefined;
@@ -72,7 +113,7 @@ export class Aimer {
     }
     const endedMs = await this.awaitCycle(node, view.lastFaultAt > 0 ? loopWaitMs + HELD_UP_MS : undefined);
     const marginMs = leadMs > 0 ? MARGIN_MS : 0;
-    const aheadMs = leadMs + (moment === 'before-leader-cycle' ? BEFORE_CYCLE_MS : marginMs);
+    const aheadMs = leadMs + (moment === 'before-leader-cycle' ? beforeCycleMs : marginMs);
     if (endedMs === undefined) this.dueMs = null;
     if (endedMs === undefined || aheadMs === 0) return;
     this.dueMs = findNextCycleMs(endedMs, loopWaitMs, clock.now() + aheadMs);

@@ -16,13 +16,15 @@ async function listAims(name: string, { synchronousMode = false, isFirstTimed = 
 it('kills a Patroni whose restart races its key when that key is at its oldest', async () => {
   const { steps } = (await loadScenarioFile(await findScenario('patroni-kill'))).scenario;
   const settings = { failsafeMode: false, primaryStartTimeoutMs: 300_000, synchronousMode: false };
-  expect([...planAims(steps, { ...settings, isRestartClose: true }, false).values()]).toEqual([BEFORE]);
+  expect([...planAims(steps, { ...settings, isKeyRaced: true }, false).values()]).toEqual([BEFORE]);
 });
 
 it.each<[string, (object | undefined)[]]>([
   ['leader-kill', [AFTER]],
   ['leader-network-loss', [AFTER]],
   ['patroni-kill', [AFTER]],
+  ['patroni-kill-stays-down', [BEFORE]],
+  ['reference-patroni-kill-slow-restart', [AFTER]],
   ['patroni-freeze', [AFTER]],
   ['postmaster-kill', [AFTER]],
   ['etcd-quorum-loss', [BEFORE]],

@@ -56,6 +56,20 @@ it.each([
   expect(nowMs).toBe(expectedMs);
 });
 
+it('holds a fault for its whole length from the cycle in which Patroni meets it', async () => {
+  const { steps } = scenario({ steps: [{ fault: 'pause', target: 'all-dcs', hold: '50ms' }] });
+  const metMs = performance.now() + 200;
+  const context = {
+    injector: { inject: () => Promise.resolve(), awaitArmed: () => Promise.resolve() },
+    aimer: { findMeetingMs: () => metMs },
+    view: {},
+    clock: { now: () => performance.now() },
+    signal: new AbortController().signal,
+  };
+  await runRounds({ steps, rounds: 1 }, context as unknown as StepContext);
+  expect(performance.now()).toBeGreaterThan(metMs + 45);
+});
+
 it('holds a fault only for what is left of its time, once a slow proof has come', async () => {
   const { steps } = scenario({ steps: [{ fault: 'partition', target: 'leader', hold: '1min' }] });
   const clock = { now: () => 60_000 };

@@ -1,5 +1,4 @@
 import { sleep } from '../../core/wait.js';
-import type { StackNode } from '../../cluster/components/cluster.js';
 import type { Injector } from '../../scenario/faults/injector.js';
 import type { Scenario, Step } from '../../scenario/file/schema.js';
 import { singleSteps, waitsForFailover, type SingleStep } from '../../scenario/file/steps.js';
@@ -89,11 +88,12 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       const before = now(context);
       [last, changedMs] = [before, before.atMs];
       if (step.repeat) return lengthenFault(step, numbers.get(step), context);
-      const awaitMoment = async (targets: readonly StackNode[]): Promise<number | null | undefined> =>
-        context.aimer?.awaitMoment(step, targets);
-      const heldFromMs = await context.injector.inject(step, numbers.get(step), awaitMoment);
-      track(step, step.id, context.view.lastFaultAt);
-      await hold(step.hold, { ...before, heldFromMs }, context, isBroken);
+      const beganMs = await context.injector.inject(step, numbers.get(step), async (targets, canWait) =>
+        context.aimer?.awaitMoment(step, targets, canWait),
+      );
+      const metMs = context.aimer?.findMeetingMs(step);
+      track(step, step.id, metMs ?? context.view.lastFaultAt);
+      await hold(step.hold, { ...before, heldFromMs: metMs ?? beganMs }, context, isBroken);
     },
     heal: async (what) => {
       await outlastOutage(what);

@@ -1,5 +1,5 @@
 import type { Clock } from '../../core/clock.js';
-import type { FaultOutcome } from '../../history/events.js';
+import type { FaultOutcome, FaultStage } from '../../history/events.js';
 import type { LostAnswer } from '../../history/lost-answer.js';
 import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
@@ -60,6 +60,12 @@ export interface Proof {
   lostAnswers?: LostAnswer[];
 }
 
+/** The moment that an aimed fault has waited for. */
+export interface Timing extends Pick<FaultStage, 'dueMs'> {
+  /** For `injectAt`. */
+  strikeMs?: number;
+}
+
 /** Whether a program is back, and how that was seen. */
 export interface Return {
   isBack: boolean;
@@ -86,6 +92,8 @@ export interface Injection<Undo extends StoredUndo = UndoRecord> {
   arm?: () => Promise<void>;
   /** Injects the fault and proves that it took effect. @throws when it did not. */
   inject(): Promise<Proof>;
+  /** As `inject`, for a fault that can get ready on its node, and then strike at that time. */
+  injectAt?: (ms: number) => Promise<Proof>;
   /**
    * Injects the fault again after the container was started, whatever is left of the first injection. Only for faults
    * that can die with the container: with its network namespace or processes, or with its files in an upgrade.

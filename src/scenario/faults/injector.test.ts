@@ -38,7 +38,7 @@ const inserted = (id: string) =>
     .length;
 
 it('records by when a fault had to be in force', async () => {
-  await injector.inject(kill, 0, () => Promise.resolve(1234));
+  await injector.inject(kill, 0, () => Promise.resolve({ dueMs: 1234 }));
   expect(last('kill')).toMatchObject({ stage: 'effective', dueMs: 1234 });
 });
 

@@ -4,7 +4,7 @@ import { within } from '../../core/wait.js';
 import type { FaultStage, RecordEvent } from '../../history/events.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { isSameRef } from '../../infra/remote/remote.js';
-import type { FaultContext, Injection as InjectionOf, Proof, RunContext } from './fault.js';
+import type { FaultContext, Injection as InjectionOf, Proof, RunContext, Timing } from './fault.js';
 import type { Journal } from './journal.js';
 import { faultOf, traitsOf, type FaultParameters } from './registry.js';
 import { seededRandom } from '../../core/random.js';
@@ -29,10 +29,9 @@ type InjectedStep = FaultParameters & {
 
 type EndCheck = Pick<FaultStage, 'checkedMs' | 'lapse' | 'unchecked'>;
 
-interface Beginning {
+interface Beginning extends Timing {
   stepNumber: number | undefined;
   dcsLeaders: readonly StackNode[];
-  dueMs: FaultStage['dueMs'];
   onArmed: () => void;
 }
 
@@ -112,14 +111,14 @@ export class Injector {
 
   /**
    * Injects on all nodes of the target at the same time. `number` is that of the step. `awaitMoment` is called
-   * with those nodes when all is prepared, and the injection follows at once. It may return by when that has to work.
+   * with those nodes when all is prepared, and the injection follows at once. `canWait`: each has `injectAt`.
    * @returns when its hold has begun, if that was before now.
    * @throws the first failure, once all injections are over.
    */
   async inject(
     step: InjectedStep,
     number?: number,
-    awaitMoment?: (targets: readonly StackNode[]) => Promise<FaultStage['dueMs']>,
+    awaitMoment?: (targets: readonly StackNode[], canWait: boolean) => Promise<Timing | undefined>,
   ): Promise<number | undefined> {
     const prepared = await this.prepare(step).catch((error: unknown) => {
       if (!step.optional || !(error instanceof EnvironmentError) || error.code !== 'TARGET_NOT_FOUND') throw error;
@@ -131,8 +130,9 @@ export class Injector {
       ('wholeHost' in step && step.wholeHost === true) || hitsSite(step) || targetsIn(step.target).length > 1;
     const hit = prepared.filter(({ alsoHits }) => hitsSeveral || alsoHits).flatMap(nodesOf);
     const leaders = await dcsLeadersAmong(hit, this.context.cluster);
-    const dueMs = prepared.length > 0 ? await awaitMoment?.(prepared.map(({ node }) => node)) : undefined;
-    const beginning = { stepNumber: number, dcsLeaders: leaders, dueMs };
+    const [targets, canWait] = [prepared.map(({ node }) => node), prepared.every(({ injectAt }) => injectAt)];
+    const timing = prepared.length > 0 ? await awaitMoment?.(targets, canWait) : undefined;
+    const beginning = { stepNumber: number, dcsLeaders: leaders, ...timing };
     const begin = (injection: Injection) =>
       this.untilArmed((onArmed) => this.begin(step, injection, { ...beginning, onArmed }));
     const results = await Promise.allSettled(prepared.map(begin));
@@ -290,7 +290,7 @@ export class Injector {
   private async begin(
     step: InjectedStep,
     injection: Injection,
-    { stepNumber, dcsLeaders, dueMs, onArmed }: Beginning,
+    { stepNumber, dcsLeaders, dueMs, strikeMs, onArmed }: Beginning,
   ): Promise<Proof | undefined> {
     const numbered = nodesOf(injection).map((node) => ({ node, number: (this.injections += 1) }));
     const { record } = this;
@@ -354,7 +354,8 @@ export class Injector {
         record({ kind: 'fault-armed', t: clock.now(), unc: 0, src: `fault:${step.fault}`, ...armedOn });
         onArmed();
       });
-      const work = armed ? armed.then(() => injection.inject()) : injection.inject();
+      const inject = (): Promise<Proof> => (strikeMs && injection.injectAt?.(strikeMs)) || injection.inject();
+      const work = armed ? armed.then(inject) : inject();
       active.work = work;
       const proof = await within(work, `${step.fault} on ${injection.node.name}`, timeout('faultEffective') + grace);
       stage('effective', proof);

@@ -21,15 +21,21 @@ const SIGNALS: Readonly<Record<Signal, string>> = { kill: 'KILL', terminate: 'TE
 export function signalProcess(node: StackNode, process: ProcessName, signal: Signal, context: FaultContext): Injection {
   const bootId = async (): Promise<string | undefined> => (await context.remoteOf(node.ref).state()).bootId;
   let stopped = { pid: '', bootId: undefined as string | undefined };
-  const inject = async () => {
-    const script = runScript(context, node, 'processes', signalScript(process, signal));
+  const inject = async (wait = '') => {
+    const script = runScript(context, node, 'processes', wait + signalScript(process, signal));
     const output = await script.catch((error: unknown) => endedWithContainer(error, signal));
     const [, pid = '', state = ''] = /^done [\d.]+ pid (\d+) (.*)$/m.exec(output) ?? [];
     if (signal === 'stop') stopped = { pid, bootId: await bootId() };
     return { ...(await momentOfStamp(output, 'done', node, context)), text: `${process} (pid ${pid}) is ${state}` };
   };
   if (signal !== 'stop') {
-    return { node, undo: { undo: 'nothing', ref: node.ref, node: node.name }, inject };
+    // The helper takes up to seconds to start, so it is the one that waits.
+    const injectAt = async (ms: number): Promise<Proof> => {
+      const { offset } = await context.remoteOf(node.ref).clock();
+      const epochUs = Math.round(1000 * (context.clock.toWall(ms) + offset));
+      return inject(`while [ "\${EPOCHREALTIME/[.,]/}" -lt ${epochUs} ]; do sleep 0.02; done`);
+    };
+    return { node, undo: { undo: 'nothing', ref: node.ref, node: node.name }, inject, injectAt };
   }
   return {
     node,

@@ -66,8 +66,8 @@ export type Moment = 'after-leader-cycle' | 'after-own-cycle' | 'before-leader-c
 
 interface MomentSettings extends FailureSettings {
   synchronousMode: boolean;
-  /** The moment of its kill decides whether a restarted Patroni still finds its leader key. */
-  isRestartClose?: boolean | undefined;
+  /** The age of the leader key decides what a killed Patroni leads to: a failover, or a second primary. */
+  isKeyRaced?: boolean | undefined;
 }
 
 /** Returns the moment at which the fault does most harm, or keeps writes down for longest; undefined where that makes no difference. */
@@ -87,7 +87,9 @@ export function findWorstMoment(step: FaultStep, settings: MomentSettings): Mome
   const mode = traits.failureMode(settings);
   if (mode === 'graceful') return undefined;
   if (mode === 'isolated' && !isLasting(step)) return 'before-leader-cycle';
-  if (traits.killsOnce === 'patroni' && settings.isRestartClose) return 'before-leader-cycle';
+  // A watchdog counts from the kill, and the key from the last cycle. The judge adds what the key has left unused.
+  const isKeyRaced = mode === 'orphaned' ? isLasting(step) : traits.killsOnce === 'patroni' && settings.isKeyRaced;
+  if (isKeyRaced) return 'before-leader-cycle';
   const losesKey = mode !== null || traits.killsPatroni === true || step.hold === 'until-failover';
   return losesKey ? 'after-leader-cycle' : undefined;
 }

@@ -19,6 +19,9 @@ import { findKey } from '../../core/node-names.js';
 /** A supervisor restarts a program within this time. What takes longer is left to the wait for the recovery. */
 const RESTART_MS = 3000;
 
+/** The emulated watchdog leaves it for compose/images/patroni/unit. */
+const BOOT_MARK = '/run/postgresql/booted';
+
 type Signalled = EffectOf<'signal'>;
 
 /** A signal to a process in a container. */
@@ -42,8 +45,13 @@ function injectionOf(node: StackNode, { process, signal }: Signalled, context: F
     const undo = { undo: 'execute', ref: node.ref, node: node.name } as const;
     const injection = signalProcess(node, process, signal, context);
     const downMs = downtimeMs(unit);
+    // After a reset while Patroni was down, this mark is left over, and would restart it whatever the unit says.
+    const forgetBoot = () => execute(context.remoteOf(node.ref), ['rm', '-f', BOOT_MARK]);
+    const { injectAt } = injection;
     return {
       ...injection,
+      inject: () => forgetBoot().then(() => injection.inject()),
+      ...(injectAt && { injectAt: (ms: number) => forgetBoot().then(() => injectAt(ms)) }),
       undo: { ...undo, command: supervisor.start, proof: 'the supervisor is set to restart Patroni' },
       ...(signal === 'kill' && downMs <= LONGEST_RESTART_MS && { beforeHeal: () => awaitRestart(node, unit, context) }),
     };

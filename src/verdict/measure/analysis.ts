@@ -143,7 +143,7 @@ function predictionsOf(seen: PredictedFrom, { causedBy, before, after, change, l
   const mode =
     causedBy.seenMode ??
     (causedBy.step && failureModeOf(causedBy.step, config.patroni)) ??
-    findModeOfKill(causedBy, seen.scenario, config.patroni.ttlMs);
+    findModeOfKill(causedBy, lost?.t, seen, config.patroni);
   // A PostgreSQL that is restarted in place keeps its leader; all other rules are about a failover.
   if (mode === null || (mode === 'crash-in-place') === (change !== null)) return null;
   return predict(predictionInput(seen, config, mode));

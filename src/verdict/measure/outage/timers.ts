@@ -159,10 +159,12 @@ function measureKey(seen: Seen, failover: FailoverFacts, countsFromFault: boolea
         ]
       : [{ ...key, unusedMs }];
   // Patroni's demotion and the watchdog count from the last renewal too, so the moment of the fault changes nothing.
+  // Only the watchdog of a killed Patroni counts from the fault, since closing the device is a last keepalive.
+  const isKilled = cause.step !== null && traitsOf(cause.step).killsPatroni === true;
   const hasStoppedItself = facts.logs.some(
     ({ node, tag, t }) =>
       node === leadership.before &&
-      (tag === 'demoting' || tag === 'watchdog-reset') &&
+      (tag === 'demoting' || (tag === 'watchdog-reset' && !isKilled)) &&
       t > struckMs &&
       t < outage.fromMs + SEEN_APART_MS,
   );
