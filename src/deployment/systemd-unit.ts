@@ -1,10 +1,7 @@
 import type { FileLine } from '../core/user-text.js';
-import { parseTimespan } from '../core/systemd-timespan.js';
-import { unitSchema } from '../cluster/topology/layout.js';
-import { restartsAfterKill } from '../cluster/topology/twin/unit.js';
 import { parseVariables, variablesOf, type EnvEntry } from '../cluster/source/env-file.js';
 import { fillIn, type Variables } from '../cluster/source/placeholders.js';
-import { splitLines, type FileSystem, type Launch, type SourceFile } from '../cluster/source/source.js';
+import { splitLines, type FileSystem, type SourceFile } from '../cluster/source/source.js';
 
 /** A line `Key=text` of a unit. */
 export interface Directive extends FileLine {
@@ -50,21 +47,6 @@ export function parseUnit(files: readonly SourceFile[]): Directive[] {
   });
   const resets = new Map(all.flatMap(({ key, text }, index) => (text === '' ? [[key, index]] : [])));
   return all.filter(({ key }, index) => index > (resets.get(key) ?? -1));
-}
-
-/**
- * Returns what becomes of a killed program: how long it stays down, or the line by which it does so for good. A drop-in
- * alone does not tell, and neither does a value that cannot be read.
- */
-export function readRestart(unit: readonly Directive[]): Pick<Launch, 'staysDown' | 'restartDelayMs'> {
-  const [start, restart, delay] = ['ExecStart', 'Restart', 'RestartSec'].map((name) =>
-    unit.findLast(({ key }) => key === name),
-  );
-  const { data: policy } = unitSchema.shape.restart.safeParse(restart?.text ?? 'no');
-  if (!start || !policy) return {};
-  if (restartsAfterKill(policy)) return { restartDelayMs: parseTimespan(delay?.text ?? '100ms') ?? undefined };
-  const { path, line } = restart ?? start;
-  return { staysDown: { path, line, manager: 'systemd' } };
 }
 
 /** Returns the variables of each EnvironmentFile that is found. */

@@ -75,6 +75,7 @@ const UNTESTED: Readonly<Record<NonNullable<ObjectiveOutcome['untested']>, strin
   settings: 'what a commit guarantees is not known',
   reads: 'a part of the path for reads is not tested',
   promotion: 'a part of the promotion is not tested',
+  restart: "a part of Patroni's restart is not tested",
   rejoin: "a part of a node's rejoin is not tested",
   sites: 'the sites of some hosts are not known',
   cluster: 'a part of the cluster is not tested',

@@ -96,7 +96,7 @@ describe('a unit', () => {
   it.each<[string, HostsVariation, string[]]>([
     ['Restart=no beside a watchdog', { unit: { Restart: 'no' } }, []],
     ['Restart=no', { unit: { Restart: 'no' }, change: NO_WATCHDOG }, ['unit-no-restart', 'no-watchdog']],
-    ['a late restart', { unit: { RestartUSec: '1min' }, change: NO_WATCHDOG }, ['no-watchdog', 'unit-no-restart']],
+    ['a late restart', { unit: { RestartUSec: '1min' }, change: NO_WATCHDOG }, ['unit-no-restart', 'no-watchdog']],
     [
       'Restart=no, KillMode=mixed',
       { unit: { Restart: 'no', KillMode: 'mixed' }, change: NO_WATCHDOG },
@@ -113,6 +113,14 @@ describe('a unit', () => {
     const { warnings, result } = await audit(variation);
     expect(rules(warnings)).toEqual(expected);
     expect(result.runbook?.fixes.filter(({ leftOut }) => leftOut) ?? []).toEqual([]);
+  });
+
+  it.each([
+    [{ ExecStartPre: '{ path=/bin/sleep ; argv[]=/bin/sleep 45 ; ignore_errors=no ; pid=0 }' }, 'unit-no-restart'],
+    [{ RestartPreventExitStatus: '1 KILL' }, 'unit-no-restart'],
+    [{ Requires: 'system.slice etcd.service sysinit.target' }, 'unit-tied'],
+  ])('for which systemd shows %j gets the warning %s', async (unit, rule) => {
+    expect(rules((await audit({ unit, change: NO_WATCHDOG })).warnings)).toContain(rule);
   });
 
   it('that leaves two primaries fails the audit, and gets a drop-in with a check', async () => {

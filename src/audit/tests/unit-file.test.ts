@@ -5,11 +5,13 @@ import { readWay, WAYS } from '../../rules/testing/ways.js';
 const UNIT = '[Service]\nExecStart=/usr/bin/patroni /etc/patroni.yml\nKillMode=process\nRestart=no\n';
 
 it.each([
-  ['automatic', '--watchdog present|absent'],
-  ['off', undefined],
-])('with the watchdog %s, two primaries after a crash of Patroni need the option %s', async (mode, option) => {
+  ['mode: automatic, safety_margin: -1', '--watchdog present|absent'],
+  // With the default margin, a device would fire too late anyway.
+  ['mode: automatic', undefined],
+  ["mode: 'off'", undefined],
+])('with the watchdog %s, two primaries after a crash of Patroni need the option %s', async (watchdog, option) => {
   const input = await readWay(WAYS.nodes, [
-    ['db', /$/, `watchdog: { mode: '${mode}' }\n`],
+    ['db', /$/, `watchdog: { ${watchdog} }\n`],
     ['db.service', '', UNIT],
   ]);
   const warning = (await planAudit(input, {})).warnings.find(({ about }) => about === 'unit-no-restart');

@@ -46,6 +46,9 @@ const tuned = (script: string, tree: Tree = {}): Tree => ({
   ...tree,
 });
 const UNIT = '[Service]\nExecStart=/usr/bin/patroni /etc/patroni.yml\nKillMode=process\nRestart=no\n';
+/** With this margin, a watchdog fires before the leader key expires. */
+const IN_TIME = 'watchdog: { safety_margin: -1 }\n';
+const UNRESTARTED = { 'a.yml': node('a') + IN_TIME, 'b.yml': node('b') + IN_TIME, 'patroni.service': UNIT };
 const STRICT_NODE = { 'a.yml': node('a', 'shop', 'ttl: 30, synchronous_mode: true, synchronous_mode_strict: true') };
 const SHOWN = { 'notes/now.txt': 'ttl: 120\nloop_wait: 10\nretry_timeout: 10\n' };
 const COPIES = { 'notes/a.txt': node('a'), 'notes/b.txt': node('b') };
@@ -53,8 +56,8 @@ const ANSWERED = { ...COPIES, 'audit-answers.yaml': '--patroni: [notes/a.txt, no
 
 describe.skipIf(lacksCompose)('each printed step gets further', () => {
   it.each<[string, Tree, Truth, string[]]>([
-    ['a watchdog', { ...NODES, 'patroni.service': UNIT }, { answers: { '--watchdog': 'present' } }, ['2 > 0']],
-    ['no watchdog', { ...NODES, 'patroni.service': UNIT }, { answers: { '--watchdog': 'absent' } }, ['2 > 1']],
+    ['a watchdog', UNRESTARTED, { answers: { '--watchdog': 'present' } }, ['2 > 0']],
+    ['no watchdog', UNRESTARTED, { answers: { '--watchdog': 'absent' } }, ['2 > 1']],
     ['the file of one of five nodes', STRICT_NODE, { answers: { '--nodes': '5' } }, ['2 > 0']],
     ['the file of one of two nodes', STRICT_NODE, { answers: { '--nodes': '2' } }, ['2 > 1']],
     ['the file of the only node', STRICT_NODE, { answers: { '--nodes': '1' } }, ['2 > 1']],
@@ -265,7 +268,7 @@ describe.skipIf(lacksCompose)('a command that changes the dynamic configuration'
 describe.skipIf(lacksCompose)('an unknown with few values', () => {
   const MAYBE = 'if ready; then patronictl edit-config --force -s ttl=120; fi';
   it.each<[Tree, string]>([
-    [{ ...NODES, 'patroni.service': UNIT }, 'met with a watchdog device, and missed without a watchdog device'],
+    [UNRESTARTED, 'met with a watchdog device, and missed without a watchdog device'],
     [STRICT_NODE, 'met with 3 or more nodes, and missed with 2 nodes'],
     [{ ...NODES, 'b.yml': node('b', 'shop', 'ttl: 90') }, 'met if a has made the cluster, and missed if b has made'],
     [tuned(MAYBE), 'met if edit-config does not run, and missed if edit-config runs'],

@@ -16,7 +16,17 @@ export const HARMLESS_KINDS = {
 const OTHER_KINDS = ['left-out', 'changed', 'added', 'assumed', 'unread'] as const;
 
 /** What a difference can affect. `way`: the clients' path to the primary. `settings`: what a commit guarantees. */
-const CLUSTER_PARTS = ['way', 'reads', 'dcs', 'settings', 'promotion', 'rejoin', 'sites', 'cluster'] as const;
+const CLUSTER_PARTS = [
+  'way',
+  'reads',
+  'dcs',
+  'settings',
+  'promotion',
+  'restart',
+  'rejoin',
+  'sites',
+  'cluster',
+] as const;
 
 /** The configurations that an unread part can change. `patroni`: the nodes' own files. `dynamic`: that in the DCS. */
 const CONFIGURATIONS = [

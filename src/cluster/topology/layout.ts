@@ -43,6 +43,12 @@ const hbaRule = z.strictObject({
 export const unitSchema = z.strictObject({
   restart: z.enum(['no', 'always', 'on-success', 'on-failure', 'on-abnormal', 'on-abort', 'on-watchdog']),
   restartDelayMs: z.int().min(0).default(100),
+  isOverruled: z.boolean().optional().describe('For SIGKILL, a list of exit statuses reverses what `restart` says.'),
+  sleepMs: z.int().min(0).optional().describe('How long its commands sleep before a restart, as in ExecStartPre.'),
+  tiedTo: z
+    .strictObject({ program: z.enum(['dcs', 'proxy']), by: z.enum(['BindsTo', 'Requires', 'PartOf']) })
+    .optional()
+    .describe("For the rules: systemd stops and restarts Patroni together with that program's unit."),
   killMode: z.enum(['control-group', 'mixed', 'process', 'none']),
   stopTimeoutMs: z.int().min(1).optional().describe('Without it, there is no limit.'),
   isContainer: z.boolean().optional().describe('Patroni is the only program of a container, with that restart policy.'),

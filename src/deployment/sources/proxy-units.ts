@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import type { Launch } from '../../cluster/source/source.js';
-import { parseUnit, readRestart } from '../systemd-unit.js';
+import { parseUnit } from '../systemd-unit.js';
+import { readRestart } from '../unit-restart.js';
 import { nearestTo } from '../../core/nearest-path.js';
 import { readProgramText } from '../../core/user-text.js';
 

@@ -32,23 +32,47 @@ function staysDown({ unit }: Supervised): boolean {
   return !Number.isFinite(downtimeMs(unit));
 }
 
+/** What keeps a killed Patroni down: a setting in words, the path of its line, and the edits that end it. */
+function findDelays(node: Supervised): { text: string; path: string; edits: Edit[] }[] {
+  const { restart, restartDelayMs, sleepMs = 0, isOverruled } = node.unit;
+  const ofStatus = {
+    text: 'an exit status that prevents a restart after SIGKILL',
+    path: 'unit.isOverruled',
+    edits: [byHand("remove SIGKILL from the exit statuses in Patroni's unit, and reload systemd")],
+  };
+  const ofPolicy = {
+    text: `Restart=${restart}`,
+    path: 'unit.restart',
+    edits: [setUnit(node, 'Restart', 'on-failure')],
+  };
+  const ofSleep = {
+    text: `a sleep of ${formatBound(sleepMs)} before each restart`,
+    path: 'unit.sleepMs',
+    edits: sleepMs > SUPERVISOR_MS ? [byHand("remove the sleep from Patroni's unit, and reload systemd")] : [],
+  };
+  const ofDelay = {
+    text: `RestartSec=${formatBound(restartDelayMs)}`,
+    path: 'unit.restartDelayMs',
+    edits: restartDelayMs > SUPERVISOR_MS ? [setUnit(node, 'RestartSec', 1)] : [],
+  };
+  const waits = sleepMs > restartDelayMs ? [ofSleep, ofDelay] : [ofDelay, ofSleep];
+  return staysDown(node) ? [isOverruled ? ofStatus : ofPolicy, ...waits] : waits;
+}
+
 /** "patroni.service on db1 and db2 has Restart=no", with its line and the fix. */
 function describeRestart(
   files: Files,
   nodes: readonly Supervised[],
   first: Supervised,
 ): Pick<Found, 'text' | 'cause'> & { fix: Fix } {
-  const settings = nodes.map((node) =>
-    staysDown(node) ? `Restart=${node.unit.restart}` : `RestartSec=${formatBound(node.unit.restartDelayMs)}`,
-  );
+  const settings = nodes.flatMap((node) => findDelays(node)[0]?.text ?? []);
+  const edits = nodes.flatMap(findDelays).flatMap((delay) => delay.edits);
   return {
     text: `${formatUnits(files, nodes)} has ${formatList(settings)}`,
-    cause: inLayout(first, staysDown(first) ? 'unit.restart' : 'unit.restartDelayMs'),
+    cause: inLayout(first, findDelays(first)[0]?.path ?? 'unit.restart'),
     fix: {
-      edits: nodes.flatMap((node) => [
-        ...(staysDown(node) ? [setUnit(node, 'Restart', 'on-failure')] : []),
-        ...(node.unit.restartDelayMs > SUPERVISOR_MS ? [setUnit(node, 'RestartSec', 1)] : []),
-      ]),
+      // A step by hand is the same for each node.
+      edits: [...new Map(edits.map((edit) => [JSON.stringify(edit), edit])).values()],
       preconditions: [caveat('Nothing relies on a crashed Patroni staying down, such as an alert.'), NO_OTHER_MANAGER],
       cost: 'A crash of Patroni shows only in the journal. Against one that hangs, or cannot start again, only a watchdog helps.',
     },
@@ -63,23 +87,26 @@ function warnOfSecondPrimary(
   { configuration: { patroni, isStandbyCluster }, promises }: Subject,
 ): Found | undefined {
   const { ttlMs, loopWaitMs } = patroni;
-  const isFenced = ({ watchdog }: FileNode, marginMs: number): boolean =>
-    !!watchdog &&
-    usesWatchdog(watchdog) === true &&
-    (watchdog.safetyMargin === -1 ? ttlMs / 2 : watchdog.safetyMargin * 1000) > marginMs;
+  const findMarginMs = ({ watchdog }: FileNode): number => {
+    if (!watchdog || usesWatchdog(watchdog) !== true) return -Infinity;
+    return watchdog.safetyMargin === -1 ? ttlMs / 2 : watchdog.safetyMargin * 1000;
+  };
   const nodes = withUnit(
     files,
     (node) =>
       node.mayLead &&
       sparesPostgres(node.unit) &&
       racesKey(downtimeMs(node.unit), patroni) &&
-      !isFenced(node, loopWaitMs),
+      findMarginMs(node) <= loopWaitMs,
   );
   const [first] = nodes;
   if (!first || isStandbyCluster || files.nodes.filter(({ mayLead }) => mayLead).length < 2) return undefined;
-  const isUnfenced = nodes.some((node) => !isFenced(node, -1));
+  const isUnfenced = nodes.some((node) => findMarginMs(node) < 0);
   const knowsWatchdog = nodes.some((node) => !node.watchdog || usesWatchdog(node.watchdog) !== undefined);
-  const rulesOut = isUnfenced && !promises.keepsWrites && nodes.some(staysDown);
+  // With equal times, the promotion itself makes the successor come too late.
+  const outlivesKey = (node: Supervised): boolean =>
+    downtimeMs(node.unit) > ttlMs - loopWaitMs && findMarginMs(node) < loopWaitMs;
+  const rulesOut = !promises.keepsWrites && nodes.some(outlivesKey);
   const harm = promises.keepsWrites ? 'and the old one serves stale reads' : 'and writes to the old one are lost';
   const restart = describeRestart(files, nodes, first);
   const harms = (['split-brain', 'loss'] as const).map((kind): Symptom => ({
@@ -122,6 +149,36 @@ const noRestart = fileRule('unit-no-restart', (files, subject) => {
   if (!ofPrimaries || ofPrimaries.rulesOut || !ofOutage) return ofPrimaries ?? ofOutage;
   const { rulesOut, rulesOutIn, isEstimate } = ofOutage;
   return { ...ofPrimaries, rulesOut, rulesOutIn, isEstimate };
+});
+
+/** A crash stops a unit with BindsTo. With the other keys, it takes a stop or a restart of the program, also an automatic one. */
+const tiedUnit = fileRule('unit-tied', (files, { promises, objectives }) => {
+  const nodes = withUnit(files, ({ mayLead, unit }) => mayLead && unit.tiedTo !== undefined);
+  const [first] = nodes;
+  if (!first?.unit.tiedTo) return undefined;
+  const { program, by } = first.unit.tiedTo;
+  const [isOfDcs, name] = [program === 'dcs', program === 'dcs' ? 'the DCS' : 'the proxy'];
+  const endsFailsafe = isOfDcs && promises.writesWithoutDcs && objectives.rtoMs !== undefined;
+  const restsOn = {
+    subject: 'the units of the DCS',
+    assumed: 'systemd stops or restarts them when the DCS fails',
+    option: '--accept unit-tied=REASON',
+  };
+  return {
+    title: 'systemd stops Patroni together with another program',
+    severity: 'outage',
+    text: `${formatUnits(files, nodes)} has ${by}= with the unit of ${name}: when that unit is stopped or restarted on the leader's host, even after a crash, systemd shuts Patroni and PostgreSQL down too${endsFailsafe ? ', so failsafe mode keeps no leader' : ''}`,
+    cause: inLayout(first, 'unit.tiedTo'),
+    symptoms: [
+      { harm: 'outage', when: isOfDcs ? ['dcs-member-gone', 'dcs-gone'] : ['proxy-lost'], unless: ['host-lost'] },
+    ],
+    ...(endsFailsafe && { rulesOut: 'rto', rulesOutIn: ['dcs-gone'], ...(by !== 'BindsTo' && { restsOn }) }),
+    fix: {
+      edits: [byHand(`replace ${by}= with Wants= in Patroni's unit on ${formatNodes(nodes)}, and reload systemd`)],
+      preconditions: [caveat(`No procedure of yours stops Patroni by stopping ${name}.`)],
+      cost: `Patroni also starts if ${name} on its host does not.`,
+    },
+  };
 });
 
 const otherNotEnabled = fileRule('program-not-enabled', ({ deployment }) => {
@@ -270,4 +327,4 @@ const noDevice = fileRule('watchdog-device', (files) => {
   };
 });
 
-export const UNIT_RULES = [noRestart, noDevice, killsPostgres, shortStop, notEnabled, otherNotEnabled];
+export const UNIT_RULES = [noRestart, tiedUnit, noDevice, killsPostgres, shortStop, notEnabled, otherNotEnabled];

@@ -46,6 +46,7 @@ export function listFileDoubts(question: Question): FileDoubt[] {
 const USED_IN: Readonly<Partial<Record<ClusterPart, readonly Situation[]>>> = {
   sites: ['leader-site-lost', 'other-site-lost'],
   settings: ['leader-gone', 'postgres-dies', 'patroni-dies'],
+  restart: ['unit-decides'],
   rejoin: ['leader-gone', 'handover', 'standby-gone', 'postgres-dies', 'patroni-dies'],
   promotion: ['leader-gone', 'handover', 'standby-gone', 'postgres-dies', 'patroni-dies', 'dcs-gone', 'holder-lost'],
 };

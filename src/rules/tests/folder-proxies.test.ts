@@ -59,6 +59,17 @@ it.each<[string, Tree, object | undefined]>([
     { 'pool.service': `${UNIT}Restart=on-abort\n`, 'pool.service.d/a.conf': '[Service]\nRestartSec=1min 5s\n' },
     { isRestarted: true, restartDelayMs: 65_000 },
   ],
+  [
+    'a sleep before its start',
+    { 'pool.service': `${UNIT}Restart=always\nExecStartPre=/bin/sleep 20\n` },
+    { isRestarted: true, restartDelayMs: 20_100 },
+  ],
+  ['a script before its start', { 'pool.service': `${UNIT}Restart=always\nExecStartPre=/opt/wait\n` }, undefined],
+  [
+    'no restart after SIGKILL',
+    { 'pool.service': `${UNIT}Restart=always\nRestartPreventExitStatus=SIGKILL\n` },
+    { isRestarted: false },
+  ],
   ['a RestartSec that is no time', { 'pool.service': `${UNIT}Restart=always\nRestartSec=soon\n` }, undefined],
 ])('gives the twin the restart of a proxy with %s', async (_what, units, expected) => {
   const { stack } = await read({ ...POOLED, ...units });

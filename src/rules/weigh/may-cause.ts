@@ -40,6 +40,8 @@ export function mayCause(
   if (part === 'cluster') return kind === 'no-cluster';
   // A host that the twin has outside all sites outlives each of them.
   if (part === 'sites') return false;
+  // The twin restarts Patroni no later than the user's unit does.
+  if (part === 'restart') return false;
   if (part === 'settings') return kind === 'loss';
   // A script that runs before a promotion may fence the old primary.
   if (part === 'promotion') return kind === 'no-lead' || (follows ?? kind) === 'split-brain';

@@ -20,6 +20,7 @@ export const AFFECTED: Readonly<Record<ClusterPart, readonly ObjectiveName[]>> =
   dcs: ['rto', 'rpo', 'one-primary', 'integrity'],
   settings: ['rpo'],
   promotion: ['rto', 'integrity'],
+  restart: ['rto', 'rpo', 'one-primary'],
   rejoin: ['integrity'],
   sites: ['rto'],
   cluster: ['rto', 'rpo', 'one-primary', 'integrity'],

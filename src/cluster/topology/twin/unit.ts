@@ -26,13 +26,13 @@ export function findPatroniDowntimeMs(layout: Pick<Layout, 'nodes'> | undefined)
   return Math.max(0, ...Object.values(layout?.nodes ?? {}).flatMap(({ unit }) => (unit ? downtimeMs(unit) : [])));
 }
 
-export function restartsAfterKill(restart: Unit['restart']): boolean {
-  return AFTER_KILL.includes(restart);
+export function restartsAfterKill({ restart, isOverruled = false }: Pick<Unit, 'restart' | 'isOverruled'>): boolean {
+  return AFTER_KILL.includes(restart) !== isOverruled;
 }
 
 /** How long a killed Patroni stays down; Infinity: until a person starts it. */
-export function downtimeMs({ restart, restartDelayMs }: Unit): number {
-  return restartsAfterKill(restart) ? restartDelayMs : Number.POSITIVE_INFINITY;
+export function downtimeMs(unit: Unit): number {
+  return restartsAfterKill(unit) ? unit.restartDelayMs + (unit.sleepMs ?? 0) : Number.POSITIVE_INFINITY;
 }
 
 /** The same for a killed proxy. */

@@ -7,7 +7,8 @@ import { keysOf, withoutComments } from '../../file-forms.js';
 import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import { PROGRAM_KINDS, detectProgram } from '../../registry.js';
 import type { Launch, SourceFile, SourceHost } from '../../../cluster/source/source.js';
-import { parseUnit, readRestart, readUnitCommand } from '../../systemd-unit.js';
+import { parseUnit, readUnitCommand } from '../../systemd-unit.js';
+import { readRestart } from '../../unit-restart.js';
 import type { Gap, RenderedHost } from './rendering.js';
 
 type Program = Launch['program'];

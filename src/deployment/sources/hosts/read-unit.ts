@@ -1,7 +1,8 @@
 import { isHaproxy, usesVrrp } from '../../../cluster/topology/programs/program.js';
 import type { Host } from '../../../targets/inspect/connect.js';
 import type { HostProgram } from '../../../targets/inspect/survey.js';
-import { STOP_POST, UNIT_KEYS } from '../../programs/patroni/unit.js';
+import { addRestartLines, TIE_KEYS, UNIT_KEYS } from '../../programs/patroni/unit.js';
+import { COMMAND_KEYS, STATUS_KEYS, type UnitLine } from '../../unit-restart.js';
 import { parseTimespan } from '../../../core/systemd-timespan.js';
 import { unitSchema } from '../../../cluster/topology/layout.js';
 import type { HostFacts, HostLine, Notes, UnitFacts } from '../../../cluster/source/host-facts.js';
@@ -9,7 +10,8 @@ import { ask, readLines, Unread } from '../../../targets/inspect/host-files.js';
 import { isDcs } from '../../../cluster/components/dcs-models.js';
 
 const PROPERTIES =
-  'Restart,RestartUSec,KillMode,TimeoutStopUSec,UnitFileState,FragmentPath,DropInPaths,NeedDaemonReload,ExecStopPost';
+  'Restart,RestartUSec,KillMode,TimeoutStopUSec,UnitFileState,FragmentPath,DropInPaths,NeedDaemonReload';
+const RESTART_KEYS = [...COMMAND_KEYS, ...STATUS_KEYS, ...TIE_KEYS];
 
 /** The properties that list the units which start a unit (systemd.unit(5)). */
 const STARTED_BY = ['WantedBy', 'RequiredBy', 'BoundBy', 'UpheldBy', 'TriggeredBy'];
@@ -17,7 +19,8 @@ const BOOT_TARGET = /^(sysinit|basic|multi-user|graphical|default)\.target$/;
 
 async function showUnit(host: Host, name: string, properties: string): Promise<(key: string) => string> {
   const output = await ask(host, ['systemctl', 'show', '-p', properties, '--', name]);
-  return (key) => new RegExp(`^${key}=(.*)`, 'm').exec(output)?.[1] ?? '';
+  // Each command of a key has a line of its own.
+  return (key) => [...output.matchAll(new RegExp(`^${key}=(.*)`, 'gm'))].map(([, value]) => value).join('\n');
 }
 
 /** Whether neither a unit nor any unit that starts it is enabled. @throws Unread */
@@ -56,7 +59,7 @@ export async function findDisabledUnits(
 export async function readUnit(host: Host, { unit: name, enclosure }: HostProgram, notes: Notes): Promise<UnitFacts> {
   if (enclosure) throw new Unread(`${host.name}: what restarts it in ${enclosure.controls.title} is not read`);
   if (name === undefined) throw new Unread(`${host.name}: Patroni is not the main process of a systemd service`);
-  const shown = await showUnit(host, name, PROPERTIES);
+  const shown = await showUnit(host, name, [PROPERTIES, ...RESTART_KEYS].join());
   const { data: settings } = unitSchema.safeParse({
     restart: shown('Restart'),
     restartDelayMs: parseTimespan(shown('RestartUSec')),
@@ -77,7 +80,6 @@ export async function readUnit(host: Host, { unit: name, enclosure }: HostProgra
       why: 'assumed: as systemd has loaded it; its files have changed since',
       kind: 'premise',
     });
-  if (shown('ExecStopPost') !== '') notes.changes.push({ at, ...STOP_POST });
   const places = Object.entries({ ...UNIT_KEYS, startsAtBoot: '\\[Install\\]' }).flatMap(([key, start]) => {
     const pattern = new RegExp(`^\\s*${start}\\s*(=|$)`);
     const line = lines.findLast(({ text }) => pattern.test(text)) ?? lines.find(({ text }) => text === '[Service]');
@@ -85,5 +87,21 @@ export async function readUnit(host: Host, { unit: name, enclosure }: HostProgra
   });
   const changeable = ['Restart', 'RestartUSec', 'KillMode', 'TimeoutStopUSec', 'UnitFileState'];
   const values = Object.fromEntries(changeable.map((key) => [key, shown(key)]));
-  return { name, settings, shown: values, places: Object.fromEntries(places) };
+  const facts = { name, settings, shown: values, places: Object.fromEntries(places) };
+  return addRestartLines(facts, listShownLines(shown, lines, at), ({ path, line }, change) =>
+    notes.changes.push({ at: `${path}:${line}`, ...change }),
+  );
+}
+
+/** Returns what systemd has loaded for the keys of a restart, each at its line of the unit's files if it has one. */
+function listShownLines(shown: (key: string) => string, lines: readonly HostLine[], path: string): UnitLine[] {
+  return RESTART_KEYS.flatMap((key) => {
+    const values = shown(key).split('\n').filter(Boolean);
+    // Earlier lines may have been reset by an empty one.
+    const written = lines.filter(({ text }) => new RegExp(`^\\s*${key}\\s*=\\s*\\S`).test(text)).slice(-values.length);
+    return values.map((value, index) => {
+      const text = /argv\[\]=(.*?) ; ignore_errors=/.exec(value)?.[1] ?? value;
+      return { key, text, path: written[index]?.file.path ?? path, line: written[index]?.number ?? 1 };
+    });
+  });
 }
