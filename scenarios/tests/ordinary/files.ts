@@ -16,7 +16,7 @@ export function readFiles({ setup, mistake }: Pick<Cell, 'setup' | 'mistake'>): 
 }
 
 /** Writes the files of a cell into a new folder, and returns that. */
-export function writeFiles(cell: Cell): string {
+export function writeFiles(cell: Pick<Cell, 'setup' | 'mistake'>): string {
   const folder = join(mkdtempSync(join(tmpdir(), 'ordinary-')), cell.setup);
   for (const [path, text] of readFiles(cell)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
