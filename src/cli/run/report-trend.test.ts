@@ -218,6 +218,14 @@ describe('an outage that our heal ended', () => {
 describe('a pass that a later release has retracted', () => {
   const userOptions = { rtoMs: 30_000 };
 
+  /** A failover after a kill of Patroni, whose PostgreSQL has taken writes for that long. */
+  const killPatroni = (wroteMs: number, mode: string) => ({
+    userOptions,
+    scenario: 'patroni-kill',
+    settings: { synchronous_mode: mode },
+    timings: { ...exampleRun().result.timings, milestones: { T0: { atMs: 10_000 }, T1: { atMs: 10_000 + wroteMs } } },
+  });
+
   it.for([
     ['0.12.0', { userOptions: { set: ['ttl=25'] } }, 2],
     ['0.13.0', { userOptions: { set: ['ttl=25'] } }, 0],
@@ -233,6 +241,20 @@ describe('a pass that a later release has retracted', () => {
     ['0.16.0', { userOptions: { rpoMs: 0 }, projectOptions: '--ssh db1' }, 0],
     ['0.17.0', { userOptions: { ...userOptions, config: ['cluster'], rpoMs: 0 }, projectOptions: '--ssh db1' }, 0],
     ['0.17.0', { userOptions, recordedBy: ['0.16.0'] }, 2],
+    ['0.17.0', { userOptions, scenario: 'short-dcs-stall', settings: { retry_timeout: '5 s' } }, 2],
+    ['0.17.0', { userOptions, scenario: 'short-cut', settings: { retry_timeout: '5 s', failsafe_mode: 'on' } }, 2],
+    [
+      '0.17.0',
+      { userOptions, scenario: 'short-dcs-stall', settings: { retry_timeout: '5 s', failsafe_mode: 'on' } },
+      0,
+    ],
+    ['0.17.0', { userOptions, scenario: 'short-dcs-stall', settings: { retry_timeout: '10 s' } }, 0],
+    ['0.17.0', { userOptions, scenario: 'leader-kill', settings: { retry_timeout: '5 s' } }, 0],
+    ['0.18.0', { userOptions, scenario: 'short-dcs-stall', settings: { retry_timeout: '5 s' } }, 0],
+    ['0.17.0', killPatroni(8000, 'off'), 2],
+    ['0.17.0', killPatroni(8000, 'on'), 0],
+    ['0.17.0', killPatroni(0, 'off'), 0],
+    ['0.17.0', { ...killPatroni(8000, 'off'), leader: { before: 'db1', after: 'db1' } }, 0],
     ['0.13.0', { userOptions, verdict: 'fail' }, 1],
     ['1.0.0', { userOptions }, 0],
   ] as const)('a run of %s with %j ends with %i', async ([harnessVersion, changes, expected]) => {

@@ -1,4 +1,4 @@
-import { explainRetraction } from '../../verdict/report/retracted.js';
+import { describeCells, explainRetraction } from '../../verdict/report/retracted.js';
 import type { CampaignResult } from './campaign.js';
 import { summarizeCampaign } from './headline.js';
 import { asCounted } from './hosts.js';
@@ -7,7 +7,7 @@ import { asCounted } from './hosts.js';
 export function applyRetraction(result: CampaignResult): CampaignResult {
   const retraction = explainRetraction({
     ...result,
-    isStrict: result.cells.some(({ settings }) => settings['synchronousModeStrict'] === true),
+    ...describeCells(result.cells),
     hasService: result.serviceOptions !== undefined,
     hasSeveralRoutes: (result.routes?.length ?? 0) > 1,
     isBusyCampaign: result.counts.busy > 0,

@@ -163,11 +163,11 @@ it("a run of 806aae7a keeps its pass, its worst case and the user's names of the
 /** These records did not count the key of a killed Patroni. The first drill had no limit, and so no worst case either. */
 const WITH_LEADER_KEY: Readonly<Record<string, object>> = {
   'drill/runs/patroni-killed': {
-    floorMs: expect.closeTo(20_343, 0),
+    floorMs: expect.closeTo(20_343, 0) as number,
     unused: [{ of: 'the leader key' }, { of: "HAProxy's checks" }],
-    worstMs: expect.closeTo(20_521, 0),
+    worstMs: expect.closeTo(20_521, 0) as number,
   },
-  'drill/runs/patroni-kill': { floorMs: expect.closeTo(18_475, 0) },
+  'drill/runs/patroni-kill': { floorMs: expect.closeTo(18_475, 0) as number },
 };
 
 it.for([

@@ -6,7 +6,7 @@ import { configurationRecordSchema } from '../../scenario/file/configuration-rec
 import { formatObjective, userOptionsSchema } from '../../scenario/file/user-options.js';
 import type { Verdict } from '../../verdict/checks/result.js';
 import { formatProfile } from '../../verdict/report/format.js';
-import { explainRetraction } from '../../verdict/report/retracted.js';
+import { describeCells, explainRetraction } from '../../verdict/report/retracted.js';
 import type { CampaignSummary, Measured } from '../../verdict/report/trend/series.js';
 import { mayHideOpenOutage } from './upgrade-summary.js';
 
@@ -136,10 +136,10 @@ function findBaselineOutcome({ comparison }: Stored, { name }: Cell): Measured['
   return outcome === 'none' ? 'met' : outcome === 'regression' ? 'missed' : 'undecided';
 }
 
-function findRetraction(stored: Stored, { settings }: Cell, analysis?: Analysis): string | undefined {
+function findRetraction(stored: Stored, cell: Cell, analysis?: Analysis): string | undefined {
   return explainRetraction({
     ...stored,
-    isStrict: settings['synchronousModeStrict'] === true,
+    ...describeCells([cell]),
     hasService: stored.serviceOptions !== undefined,
     hasSeveralRoutes: (stored.routes?.length ?? 0) > 1,
     isBusyCampaign: (analysis?.counts.busy ?? 0) > 0,

@@ -2,10 +2,13 @@ import { isSince } from '../../cluster/components/patroni/versions.js';
 import type { VersionStamp } from '../../core/harness-version.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
 import type { RunResult } from '../explain/run-result.js';
+import type { ConfigurationRecord } from '../../scenario/file/configuration-record.js';
+import { ENOUGH_RETRY_TIMEOUT_S } from '../hazards/promises.js';
 import { plural } from '../../core/units.js';
 
 /** What a stored run or campaign has tested, as far as a retraction depends on it. */
 export interface Tested extends VersionStamp {
+  scenario: string;
   userOptions?: UserOptions | undefined;
   /** Present for a cluster that was running already. */
   projectOptions?: string | undefined;
@@ -17,6 +20,39 @@ export interface Tested extends VersionStamp {
   isBusyCampaign?: boolean;
   hasBaseline?: boolean;
   isOfDrill?: boolean;
+  hasShortRetry: boolean;
+  isFailsafe: boolean;
+  /** A replica of an asynchronous cluster was promoted, after a fault that the old leader's PostgreSQL had outlived. */
+  hasOrphanedPrimary: boolean;
+}
+
+/** What a stored campaign keeps of one configuration. */
+interface StoredCell {
+  settings: Readonly<Record<string, unknown>>;
+  configuration?: ConfigurationRecord | undefined;
+  rounds: readonly { leader: { before: string | null; after: string | null } }[];
+}
+
+/** Returns what the retractions ask about the configurations of a campaign. */
+export function describeCells(
+  cells: readonly StoredCell[],
+): Pick<Tested, 'isStrict' | 'hasShortRetry' | 'isFailsafe' | 'hasOrphanedPrimary'> {
+  // Without the user's files, nothing tells that PostgreSQL ends with Patroni.
+  const mayOrphan = ({ settings, configuration, rounds }: StoredCell): boolean =>
+    !settings['synchronousMode'] &&
+    rounds.some(({ leader }) => leader.after !== leader.before) &&
+    (!configuration?.files.length || configuration.findings.some(({ rule }) => rule === 'unit-no-restart'));
+  return {
+    isStrict: cells.some(({ settings }) => settings['synchronousModeStrict'] === true),
+    hasShortRetry: cells.some(({ settings }) => Number(settings['retryTimeout']) < ENOUGH_RETRY_TIMEOUT_S),
+    isFailsafe: cells.every(({ settings }) => settings['failsafeMode'] === true),
+    hasOrphanedPrimary: cells.some(mayOrphan),
+  };
+}
+
+/** Until 0.18.0, only a limit made a fault wait for its worst moment. */
+function wasAimed({ userOptions: { rtoMs, rpoMs } = {} }: Tested): boolean {
+  return (rtoMs ?? rpoMs) !== undefined;
 }
 
 /**
@@ -24,6 +60,21 @@ export interface Tested extends VersionStamp {
  * a run again is not enough: its faults may not have been at their worst, or too little was recorded.
  */
 const RETRACTIONS: readonly { by: string; kind: string; applies: (tested: Tested) => boolean }[] = [
+  // Patroni met 1.4 s less of these faults than their names say.
+  {
+    by: '0.18.0',
+    kind: 'of a brief fault with a short retry_timeout',
+    applies: (tested) =>
+      wasAimed(tested) &&
+      tested.hasShortRetry &&
+      (tested.scenario === 'short-cut' || (tested.scenario === 'short-dcs-stall' && !tested.isFailsafe)),
+  },
+  // It was killed just after a cycle, when a watchdog still fires before the key expires.
+  {
+    by: '0.18.0',
+    kind: 'of a Patroni that stayed dead beside its PostgreSQL',
+    applies: (tested) => wasAimed(tested) && tested.scenario.startsWith('patroni-kill') && tested.hasOrphanedPrimary,
+  },
   // Their dead hosts closed their connections, their cuts spared the clients, and they restarted Patroni early.
   { by: '0.17.0', kind: 'with --rto', applies: ({ userOptions }) => userOptions?.rtoMs !== undefined },
   { by: '0.17.0', kind: 'with --config', applies: ({ userOptions }) => userOptions?.config !== undefined },
@@ -66,6 +117,14 @@ export function explainRetraction(tested: Tested): string | undefined {
   return undefined;
 }
 
+/** A PostgreSQL that ends with its Patroni acknowledges no write this long after the kill. */
+const ORPHANED_MS = 500;
+
+function hasWrittenOn({ leader, timings }: RunResult): boolean {
+  const { T0, T1 } = timings.milestones;
+  return leader.after !== leader.before && !!T0 && !!T1 && T1.atMs - T0.atMs > ORPHANED_MS;
+}
+
 /** What the reader of a stored run has to know if it passed, and a later release has retracted that pass. */
 function describeRetractedRun(result: RunResult): string | undefined {
   if (result.verdict !== 'pass') return undefined;
@@ -80,6 +139,9 @@ function describeRetractedRun(result: RunResult): string | undefined {
     isOfDrill: (result.tags as RunResult['tags'] | undefined)?.includes('audit') === true,
     hasSeveralRoutes: (result.routes?.length ?? 0) > 1,
     hasSeveralFailovers: result.failovers.length > 1,
+    hasShortRetry: Number.parseFloat(settings?.['retry_timeout'] ?? '') < ENOUGH_RETRY_TIMEOUT_S,
+    isFailsafe: settings?.['failsafe_mode'] === 'on',
+    hasOrphanedPrimary: settings?.['synchronous_mode'] === 'off' && hasWrittenOn(result),
   });
   return reason && `Repeat this run. ${reason}`;
 }
