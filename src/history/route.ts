@@ -21,7 +21,7 @@ export interface RouteRecord {
   hosts?: number;
   connectTimeoutMs?: number;
   backoffMaxMs?: number;
-  /** How long its writers wait for an answer, if they have the timeouts that we recommend. */
+  /** How long its writers wait for an answer, on a route where only that timeout ends a wait at a silent host. */
   writeTimeoutMs?: number;
 }
 

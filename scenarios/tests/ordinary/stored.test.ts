@@ -6,6 +6,7 @@ import { findScenario } from '../../../src/scenario/file/find.js';
 import { parseScenario } from '../../../src/scenario/file/load.js';
 import { judge } from '../../../src/verdict/judge/judge.js';
 import { renderBriefSummary } from '../../../src/verdict/report/summary.js';
+import { countLines } from '../../../src/verdict/report/testing/count-lines.js';
 import { listDifferences } from './compare.js';
 import { locateStored, readStoredRun, STORED } from './stored.js';
 import { CELLS } from './table.js';
@@ -18,7 +19,7 @@ it.for(stored.map((cell) => [cell.name, cell] as const))('prints the stored resu
   const result = judge(scenario, run.events);
   const commands = await commandsOf(result, await findScenario(cell.scenario));
   const text = renderBriefSummary(result, run.events, { width: 80, color: false, runDir: 'reports', ...commands });
-  if (result.verdict === 'pass') expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(14);
+  if (result.verdict === 'pass') expect(countLines(text)).toBeLessThanOrEqual(14);
   // A wrong result says so in its stored text, so that it cannot be accepted unnoticed.
   const differences = listDifferences(cell, result, text, run.probed).map((one) => `WRONG: ${one}\n`);
   await expect([text, ...differences].join('')).toMatchFileSnapshot(`${locateStored(name)}.txt`);

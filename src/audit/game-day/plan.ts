@@ -19,6 +19,7 @@ import type { AuditRequest } from '../input/request.js';
 import type { DrillOutcome } from '../result.js';
 import { assumeConsent, findNeighbours } from '../../targets/shared/consent.js';
 import { entranceOn, findSharedProxy, obstacleAtEntrance } from './entrance.js';
+import { foretellHang } from './foretell-hang.js';
 import { forecastCutOff, forecastOf, mildestFirst, predictStuckMembers, type Forecast } from './forecast.js';
 import { planRound, type Round } from './round.js';
 import { sentence } from '../../core/words.js';
@@ -275,6 +276,7 @@ async function tryDrill(
     if (stakes.some((stake) => isLacking(stake, found.target.consent)))
       return { reason: 'More consent is needed.', stakes };
     const actions = planOf(scenario, found).flatMap(({ action }) => action ?? []);
+    const hang = foretellHang(scenario, found, standard);
     const forecast = await forecastOf(drill, scenario, usersStack, standard);
     if (state && stakes.some(({ cutsOff }) => cutsOff))
       forecast.cutOff =
@@ -283,7 +285,7 @@ async function tryDrill(
           : 'until-you-switch';
     return {
       ...{ drill, scenario, stakes, forecast },
-      notes: [...new Set(actions.flatMap(({ notes = [] }) => notes))],
+      notes: [...new Set(actions.flatMap(({ notes = [] }) => notes)), ...(hang === undefined ? [] : [hang])],
       movesVirtualIp: actions.some((action) => 'withdraws' in action),
     };
   } catch (error) {

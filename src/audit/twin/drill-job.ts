@@ -14,6 +14,7 @@ import { listPlaces } from '../../deployment/input/list-places.js';
 export interface Additions extends DataChoices {
   clients?: string | undefined;
   appUrl?: string | undefined;
+  clientTimeoutMs?: number | undefined;
   /** The stored twin, which the commands in the reports of its runs name. */
   twinFile?: string | undefined;
 }
@@ -26,11 +27,11 @@ export async function prepareDrill(
   additions: Additions,
 ): Promise<Runnable> {
   const { rtoMs, rpoMs } = standard.objectives;
-  const { clients, appUrl, twinFile } = additions;
+  const { clients, appUrl, twinFile, clientTimeoutMs } = additions;
   const scenario = await loadToRun(drill.source, {
     ...{ ...splitDataChoices(additions)[0], clients, appUrl },
     userStack: input.stack.project ? input.stack : makeTwin(input, twinFile),
-    ...((rtoMs ?? rpoMs) !== undefined && { userOptions: { rtoMs, rpoMs } }),
+    ...((rtoMs ?? rpoMs ?? clientTimeoutMs) !== undefined && { userOptions: { rtoMs, rpoMs, clientTimeoutMs } }),
     fitFailure: async (loaded, stack) => {
       await fitFailure(loaded, stack, standard);
       drill.adjust?.(loaded);

@@ -10,6 +10,7 @@ import {
   addWorkerOptions,
   CLIENTS_OPTION,
   collect,
+  createClientTimeoutOption,
   joinLists,
   JSON_OPTION,
   outOption,
@@ -57,6 +58,7 @@ function addSharedOptions(command: Command): Command {
   return command
     .option('--rto <length>', 'the longest that writes may be down: 45s', parseObjective)
     .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', parseObjective)
+    .addOption(createClientTimeoutOption().conflicts('static'))
     .option(
       '--drills <patterns>',
       'only these failures: leader-kill,etcd-*; !switchover leaves one out; `list --tag acceptance` has all',

@@ -71,6 +71,15 @@ function renameOption(option: Option, name: string): Option {
 
 export const parseObjective = lengthOrZero('Expected 0, or a length with its unit: 45s, 2min.');
 
+export function createClientTimeoutOption(): Option {
+  const description =
+    'how long your applications wait for an answer, where no proxy ends that wait: 10s; 0 is for ever';
+  return renameOption(
+    new Option('--client-timeout <length>', description).argParser(parseObjective),
+    'clientTimeoutMs',
+  );
+}
+
 export const CLIENTS_OPTION = new Option(
   '--clients <names>',
   'real drivers in the same run: all, some of node-postgres,psycopg,pgjdbc, or a YAML file, also of services',
@@ -183,6 +192,7 @@ export function addChoices(command: Command): Command {
     .addOption(
       objective('--rpo <length>', 'fail if more committed writes are lost than this: 0, or a span such as 5s', 'rpoMs'),
     )
+    .addOption(createClientTimeoutOption())
     .addOption(PROFILE_OPTION)
     .addOption(replicationOption("scenario's replication"))
     .addOption(SUITE_OPTION)

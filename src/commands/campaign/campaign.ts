@@ -21,6 +21,9 @@ import { userOptionsSchema } from '../../scenario/file/user-options.js';
 
 const phaseSchema = z.looseObject({ measuredMs: z.number() });
 
+const text = z.string().optional();
+const unusedSchema = z.object({ of: z.string(), ms: z.number(), when: text, setting: text, at: text });
+
 /** As `end` of an outage in run.json: the requests did not come back by themselves, so the outage is a lower bound. */
 const outageEndSchema = z.string().optional();
 
@@ -137,6 +140,8 @@ const attemptSchema = z.object({
   outageLimitMs: z.number().optional(),
   /** With a limit: its outage at the worst timing, if that is longer than the measured one. */
   worstOutageMs: z.number().optional(),
+  /** What leads from the round's measurement to that, as in run.json. */
+  unused: z.array(unusedSchema).optional(),
   /** With a limit: what its writes would at worst have waited for without end. */
   endlessWait: z.string().optional(),
   /** How many failovers it had. Absent in older campaigns. */

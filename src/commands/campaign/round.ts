@@ -16,6 +16,7 @@ import type { Check } from '../../verdict/checks/result.js';
 import { findClientEnd, findRouteEnd, findReadEnd } from '../../verdict/explain/outage-end.js';
 import { isExplainedByMachine } from '../../verdict/checks/turning-doubts.js';
 import { describeSuspensions } from '../../verdict/measure/harness/suspensions.js';
+import { listRecords } from '../../verdict/explain/outage-end.js';
 import { findEndlessWait, findLoadWorstCase } from '../../verdict/explain/load-outages.js';
 import { hasFormed } from '../../history/no-cluster.js';
 import { isTimerFix } from '../../scenario/file/files-say.js';
@@ -133,7 +134,7 @@ export function roundOf(
       .filter(({ name }) => !hasTag(name, 'machine'))
       .flatMap(listRows),
     ...(result.limitsMs?.writeOutage !== undefined && { outageLimitMs: result.limitsMs.writeOutage }),
-    ...(worstCase && { worstOutageMs: worstCase.outageMs }),
+    ...(worstCase && { worstOutageMs: worstCase.outageMs, unused: listRecords(result, 'route')[0]?.unused }),
     ...(endlessWait && { endlessWait }),
     failovers: result.failovers.length,
     ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),

@@ -25,6 +25,8 @@ export interface TestClusterOptions {
   rto?: string | 0 | undefined;
   /** How much of the acknowledged writes may be lost: `0`, or a span of them such as `5s`. It adds to `expect`. */
   rpo?: string | 0 | undefined;
+  /** How long your applications wait for an answer, where no proxy ends that wait: `10s`. With `0`, they never give up. */
+  clientTimeout?: string | 0 | undefined;
   /** `fast`, `production` or `reference`, instead of the scenario's own profile. */
   profile?: string | undefined;
   /** `async`, `sync`, `strict`, `two-standbys` or `quorum`, instead of the scenario's own replication mode. */

@@ -42,6 +42,7 @@ const STACK_SHAPE = {
   set: z.union([list, settings], 'expected settings with their values: { loop_wait: 5 }'),
   rto: objective,
   rpo: objective,
+  clientTimeout: objective,
   stack: z.string("expected the path of a stack file; a stack as an object belongs in the scenario's own `stack`"),
   profile: text,
   replication: z.enum(REPLICATION_MODES),
@@ -57,7 +58,10 @@ const STACK_SHAPE = {
   backgroundClients: z.number(),
   backgroundScript: list,
   walToReplay: text,
-} satisfies Record<Exclude<keyof StackOptions, 'app' | 'appUrl' | 'rtoMs' | 'rpoMs'> | 'rto' | 'rpo', z.ZodType>;
+} satisfies Record<
+  Exclude<keyof StackOptions, 'app' | 'appUrl' | `${string}Ms`> | 'rto' | 'rpo' | 'clientTimeout',
+  z.ZodType
+>;
 
 const TARGET_SHAPE = {
   compose: text,
@@ -111,13 +115,13 @@ export function parseOptions(options: RunScenarioOptions, ownOptions: readonly s
     const excluded = given.filter((name) => [...otherPlaces, ...NOT_ON_PROJECTS, 'keep'].includes(name));
     if (excluded.length > 0) refuse(excluded.map((name) => `option ${name} cannot be used with ${place}`));
   }
-  const { allowFaults, rto: rtoMs, rpo: rpoMs, ...choices } = data;
+  const { allowFaults, rto: rtoMs, rpo: rpoMs, clientTimeout: clientTimeoutMs, ...choices } = data;
   const consent =
     Array.isArray(allowFaults) && place !== undefined
       ? { allowFaultsOn: allowFaults }
       : { allowFaults: Boolean(allowFaults) };
   const attach = place === undefined && isAttached(options) ? { attach: true, ...nameAttached() } : {};
-  const all = { ...choices, rtoMs, rpoMs, ...consent, ...attach, keep: options.keep };
+  const all = { ...choices, rtoMs, rpoMs, clientTimeoutMs, ...consent, ...attach, keep: options.keep };
   return sortOptions(all, nameTarget(partOf(TARGET, all)));
 }
 

@@ -176,7 +176,7 @@ export type SpelledScenario<
 type SpelledSetting<Word extends string> = Spelled<Word, `${SettingKey}${'' | ' '}=${string}`>;
 
 type RunRules<Time extends string, Word extends string> = Record<
-  'rto' | 'rpo',
+  'rto' | 'rpo' | 'clientTimeout',
   0 | Spelled<Time, DurationText | '0'>
 > & {
   profile: Spelled<Word, ProfileName>;

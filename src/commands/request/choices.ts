@@ -42,7 +42,7 @@ export async function resolveChoices(given: StackOptions & Choices, options: Res
 }
 
 async function resolveGiven(
-  { config, set = [], rtoMs, rpoMs, ...given }: StackOptions & Choices,
+  { config, set = [], rtoMs, rpoMs, clientTimeoutMs, ...given }: StackOptions & Choices,
   options: ResolveOptions,
 ): Promise<Choices> {
   const { dimensions, further } = parseSet(set);
@@ -73,6 +73,7 @@ async function resolveGiven(
     ...(recorded.length > 0 && { set: recorded }),
     ...(rtoMs !== undefined && { rtoMs }),
     ...(rpoMs !== undefined && { rpoMs }),
+    ...(clientTimeoutMs !== undefined && { clientTimeoutMs }),
   };
   return {
     ...choices,

@@ -48,7 +48,7 @@ export const TARGET: Part<TargetOptions> = {
 export const STACK: Part<StackOptions> = {
   ...all('stored', 'stack', 'profile', 'routes', 'replication', 'clients', 'suite', 'versions', 'patroniSource'),
   ...all('stored', 'data', 'background', 'backgroundClients', 'backgroundScript', 'walToReplay', 'extension', 'locale'),
-  ...all('stored', 'app', 'appUrl', 'config', 'set', 'rtoMs', 'rpoMs'),
+  ...all('stored', 'app', 'appUrl', 'config', 'set', 'rtoMs', 'rpoMs', 'clientTimeoutMs'),
 };
 
 export const SPREAD: Part<SpreadOptions> = all('again', 'workers', 'swarm', 'queue', 'keepAll', 'allowCommands');

@@ -76,7 +76,7 @@ export function boundsOf(
     (programs) => programs.some((one) => one.startsWith('dcs')) && programs.some((one) => nodes.includes(one)),
   );
   const worst = { ...alone, dcsLeaderLostMs: hasDcsBeside ? 0 : undefined };
-  const terms = [...listEstimatedTerms(worst), createTerm('client-timeout', worst)];
+  const terms = listEstimatedTerms(worst);
   const estimateMs = sumTerms(terms, config);
   const inTurn = terms.filter(({ track }) => track !== 'alongside');
   const ofTwin = config.dcs?.isUnread ? {} : (config.dcs ?? {});

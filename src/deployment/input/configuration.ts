@@ -27,8 +27,6 @@ import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../cluster/components/patroni/values.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';
 import { exposureOf, usesEtcd } from '../../verdict/measure/cluster/software.js';
-import { routerModelOf } from '../../cluster/components/router-models.js';
-import { recommendWriteTimeoutMs } from '../../verdict/model/client-timeout.js';
 import { isSince, SITES_SINCE } from '../../cluster/components/patroni/versions.js';
 import { listSites } from '../../cluster/topology/layout-sites.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
@@ -103,7 +101,7 @@ function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, ver
   const [name = ''] = stack.routes ?? Object.keys(topology.routes);
   const hosts = membersAt(topology.services).length;
   const route = { name, router: topology.routes[name]?.router ?? name, write: '', read: '', hosts };
-  const config: EffectiveConfig = {
+  return {
     ...{ kind: 'config', id: 0, t: 0, unc: 0, src: 'audit' },
     patroni: {
       ...patroniInForce(readDynamicConfig({ ...stack.patroni, ...dynamicConfig(settings) }), version),
@@ -117,8 +115,6 @@ function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, ver
     ),
     ...programsInForce(settings, topology, stack),
   };
-  if (!routerModelOf(config).isDirect) return config;
-  return { ...config, route: { ...route, writeTimeoutMs: recommendWriteTimeoutMs(config.patroni) } };
 }
 
 /** Otherwise the twin has the proxy of its profile, which is not the user's to fix. */

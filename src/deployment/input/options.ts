@@ -54,4 +54,6 @@ export type StackOptions = Omit<
   set?: readonly string[] | undefined;
   rtoMs?: number | undefined;
   rpoMs?: number | undefined;
+  /** How long the user's applications wait for an answer; 0 is for ever. */
+  clientTimeoutMs?: number | undefined;
 };

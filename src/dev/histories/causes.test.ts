@@ -18,6 +18,7 @@ import { listExcerptLines } from '../../verdict/report/decisions.js';
 import { renderMarkdown } from '../../verdict/report/run-document.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
 import { PROBLEMS } from '../../rules/registry.js';
+import { countLines } from '../../verdict/report/testing/count-lines.js';
 import { readStoredRun } from './stored-run.js';
 
 interface Change {
@@ -539,7 +540,7 @@ describe('the result on a terminal', () => {
   ])('has no quote below the cause of %s, and at most 25 lines', (name) => {
     const screen = draw(name);
     expect(screen).not.toMatch(/^Logs/m);
-    expect(screen.trimEnd().split('\n').length).toBeLessThanOrEqual(25);
+    expect(countLines(screen)).toBeLessThanOrEqual(25);
   });
 
   it('keeps the one line that decides, with its setting', () => {

@@ -16,6 +16,8 @@ import type { Question } from './question.js';
 /** The settings of timers that no log line is about. */
 const UNLOGGED: readonly LoggedSetting[] = [
   { name: 'primary_race_backoff', program: 'patroni' },
+  { name: 'synchronous_mode_strict', program: 'patroni' },
+  { name: 'wal_retrieve_retry_interval', program: 'postgresql' },
   { name: 'wal_receiver_status_interval', program: 'postgresql' },
 ];
 const HAPROXY_TIMERS = ['inter', 'fastinter', 'downinter', 'rise', 'fall', 'timeout check'] as const;

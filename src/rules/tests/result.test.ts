@@ -1,3 +1,4 @@
+import { countLines } from '../../verdict/report/testing/count-lines.js';
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,7 +28,7 @@ const LIMITS = { rtoMs: 45_000, rpoMs: 0 };
 const SCREEN = { width: 80, color: false };
 const ASYNCHRONOUS = drop('synchronous_mode');
 /** The user's own, so that no result has to name ours. */
-const OWN_FILTER = replace(/$/g, '\n    filter trace quiet', 'haproxy.cfg');
+const OWN_FILTER = replace(/$/g, '\n    filter trace quiet\n', 'haproxy.cfg');
 const LOOPBACK = replace('bind *:5000', 'bind 127.0.0.1:5000');
 
 function write(change: Change = (text) => text): string {
@@ -63,7 +64,6 @@ async function run(folder: string, options?: object, name = 'leader-kill', event
   return { result, screen, text: join(screen), whole };
 }
 
-const countLines = (screen: string): number => screen.trimEnd().split('\n').length;
 const listFixes = ({ causes = [] }: RunResult) => causes.flatMap(({ fixes = [] }) => fixes);
 const listMistakes = ({ causes = [] }: RunResult) => causes.flatMap(({ mistake }) => mistake ?? []);
 const inEachFile = (line: number): string[] => [1, 2, 3].map((n) => `db${n}.yml:${line}`);
@@ -90,11 +90,12 @@ it('is worded as in the stored text', async () => {
   await expect(texts.join('\n')).toMatchFileSnapshot('result.txt');
 });
 
-it('tells a pass in at most 12 lines, with each figure once', async () => {
+it('tells a pass in at most 12 lines, with each figure once beside the sum', async () => {
   const { result, screen } = await run(write());
   expect(result).toMatchObject({ verdict: 'pass', limitsMs: { writeOutage: 45_000 } });
   expect(countLines(screen)).toBeLessThanOrEqual(12);
-  const figures = screen.match(/[\d.]+ m?s\b/g) ?? [];
+  // The sum of the worst case begins with the measurement of the heading.
+  const figures = screen.replace(/[\d.]+ s, and /, '').match(/[\d.]+ m?s\b/g) ?? [];
   expect(figures).toEqual([...new Set(figures)]);
   expect(screen).not.toMatch(/On call|Not tested|[a-z][A-Z]/);
 });

@@ -46,7 +46,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     ? { free: await confirmPassThrough(cluster, targets.direct, settings.passThrough) }
     : {};
   const inForce = { kind: 'config', id: 0, ...stamp(run, 'patroni-rest'), ...found, ...free } as const;
-  const config = chooseTimeouts(inForce, scenario.load, targets, cluster.way?.virtualIps);
+  const config = chooseTimeouts(inForce, scenario, targets, cluster.way?.virtualIps);
   record(config);
   await recordBootstrap(cluster, targets.direct, run.clock, record);
   const logsDir = run.directory.file('logs');
@@ -68,7 +68,11 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
   // On the user's own project nothing tells.
   const poolsTransactions =
     poolModesIn(config).some((mode) => mode !== 'session') || scenario.stack.project !== undefined;
-  const client = applyTimeouts(workloadOf(makePatient(scenario), targets, { seed, poolsTransactions }), config);
+  const client = applyTimeouts(
+    workloadOf(makePatient(scenario), targets, { seed, poolsTransactions }),
+    config,
+    scenario.userOptions?.clientTimeoutMs,
+  );
   // The time at which a node says it executed a write means nothing where its clock can jump.
   const nodeClock = cluster.topology.hasNodeClocks ? {} : { nodeClocks: Object.fromEntries(clocks) };
   const load = { ...client, sparesProxy: hasUsersProxy(scenario.stack), ...nodeClock, clock: run.origin };

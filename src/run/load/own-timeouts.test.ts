@@ -10,7 +10,7 @@ const endsAt = (...ports: number[]) => {
   return { readWrite: end, readOnly: end, routes: [], direct: {} };
 };
 
-function findTimeoutsMs(router: string, hosts: number, { load = {}, ...parts } = {}) {
+function findTimeoutsMs(router: string, hosts: number, { load = {}, userOptions = {}, ...parts } = {}) {
   const route = { name: router, router, write: '', read: '' };
   const [config] = history()
     .config({ ...parts, route })
@@ -18,7 +18,12 @@ function findTimeoutsMs(router: string, hosts: number, { load = {}, ...parts } =
   const targets = endsAt(...Array(hosts).keys());
   const { readWrite, readOnly } = applyTimeouts(
     targets,
-    chooseTimeouts(config, { ...scenario().load, ...load }, targets),
+    chooseTimeouts(
+      router === 'kube-service' ? { ...config, haproxy: undefined } : config,
+      { load: { ...scenario().load, ...load }, userOptions },
+      targets,
+    ),
+    userOptions.clientTimeoutMs,
   );
   return [readWrite.statementTimeoutMs, readOnly.statementTimeoutMs];
 }
@@ -39,6 +44,16 @@ it.each([
     { vip: {}, haproxy: { onMarkedDown: '' } },
     [47_000, 47_000],
   ],
+  ['a Service', 'kube-service', 1, {}, [5000, 5000]],
+  [
+    'nodes, with the timeout of the user',
+    'libpq',
+    3,
+    { ...SYNCHRONOUS, userOptions: { clientTimeoutMs: 12_000 } },
+    [12_000, 12_000],
+  ],
+  ['nodes, for a user without a timeout', 'libpq', 3, { userOptions: { clientTimeoutMs: 0 } }, [47_000, 47_000]],
+  ['one proxy, whatever the user has', 'haproxy', 1, { userOptions: { clientTimeoutMs: 12_000 } }, [47_000, 47_000]],
   ['one proxy', 'haproxy', 1, {}, [47_000, 47_000]],
   [
     'nodes, with a timeout of its own',

@@ -7,17 +7,17 @@ import { USUAL_TIMEOUT_MS } from '../../verdict/measure/harness/harness-load.js'
 import { needsOwnTimeout, RECOMMENDED_ANSWER_MS, recommendWriteTimeoutMs } from '../../verdict/model/client-timeout.js';
 import type { Targets } from './targets.js';
 
-/** Notes in the records of the routes where the load has the recommended timeouts. A scenario's own timeout stays. */
+/** Notes in the records of the routes where the load has the user's timeout, or the recommended one. A scenario's own timeout stays. */
 export function chooseTimeouts(
   config: EffectiveConfig,
-  load: Scenario['load'],
+  { load, userOptions }: Pick<Scenario, 'load' | 'userOptions'>,
   targets: Targets,
   virtualIps: readonly { address: string }[] = [],
 ): EffectiveConfig {
-  if (load.statementTimeout.ms !== USUAL_TIMEOUT_MS) return config;
+  if (load.statementTimeout.ms !== USUAL_TIMEOUT_MS || userOptions?.clientTimeoutMs === 0) return config;
   const timeouts = {
     connectTimeoutMs: load.connectTimeout.ms,
-    writeTimeoutMs: recommendWriteTimeoutMs(config.patroni),
+    writeTimeoutMs: userOptions?.clientTimeoutMs ?? recommendWriteTimeoutMs(config.patroni),
   };
   const isVirtual = ({ write }: RouteRecord): boolean =>
     virtualIps.some(({ address }) => write.startsWith(`${address}:`));
@@ -39,6 +39,7 @@ type Ends = Pick<WorkloadConfig, 'readWrite' | 'readOnly'>;
 export function applyTimeouts<Load extends Ends & Pick<WorkloadConfig, 'routes'>>(
   load: Load,
   { route, routes = [] }: EffectiveConfig,
+  readTimeoutMs = RECOMMENDED_ANSWER_MS,
 ): Load {
   const apply = <Own extends Ends>(ends: Own, { writeTimeoutMs }: Partial<RouteRecord> = {}): Own =>
     writeTimeoutMs === undefined
@@ -46,7 +47,7 @@ export function applyTimeouts<Load extends Ends & Pick<WorkloadConfig, 'routes'>
       : {
           ...ends,
           readWrite: { ...ends.readWrite, statementTimeoutMs: writeTimeoutMs },
-          readOnly: { ...ends.readOnly, statementTimeoutMs: RECOMMENDED_ANSWER_MS },
+          readOnly: { ...ends.readOnly, statementTimeoutMs: readTimeoutMs },
         };
   const findRecord = (wanted: string): RouteRecord | undefined => routes.find(({ name }) => name === wanted);
   return { ...apply(load, route), routes: load.routes?.map((one) => apply(one, findRecord(one.name))) };

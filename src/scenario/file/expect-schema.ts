@@ -73,7 +73,7 @@ export const expectSchema = z.strictObject(
       .describe(
         'With `recovered`, writes and reads must come back by themselves, before the heal. A stall that began ' +
           'in the second half of the fault without a promotion is excused, except with `up`. `any` allows an outage ' +
-          'that only the heal ends.',
+          'that only the heal ends. Without this key, such an outage meets only a limit that is longer than the fault.',
       ),
     hungSessions: lengthOr(['with-outage', 'any'])
       .optional()

@@ -10,14 +10,21 @@ export const userOptionsSchema = z.strictObject({
   set: z.array(z.string()).optional().describe('The settings of `--set`: ttl=25.'),
   rtoMs: z.number().nonnegative().optional().describe('`--rto`: the longest that writes may be down.'),
   rpoMs: z.number().nonnegative().optional().describe('`--rpo`: the span of acknowledged writes that may be lost.'),
+  clientTimeoutMs: z
+    .number()
+    .nonnegative()
+    .optional()
+    .describe('`--client-timeout`: how long applications wait for an answer; 0 is for ever.'),
 });
 
 export type UserOptions = z.infer<typeof userOptionsSchema>;
 
 /** The options as a command line has them, each with a space before it. */
-export function formatUserOptions({ config, profile, set, rtoMs, rpoMs }: UserOptions = {}): string {
-  const [rto, rpo] = [rtoMs, rpoMs].map((ms) => (ms === undefined ? undefined : formatObjective(ms)));
-  const flags = formatFlags({ config, profile, set, rto, rpo });
+export function formatUserOptions({ config, profile, set, rtoMs, rpoMs, clientTimeoutMs }: UserOptions = {}): string {
+  const [rto, rpo, timeout] = [rtoMs, rpoMs, clientTimeoutMs].map((ms) =>
+    ms === undefined ? undefined : formatObjective(ms),
+  );
+  const flags = formatFlags({ config, profile, set, rto, rpo, 'client-timeout': timeout });
   return flags && ` ${flags}`;
 }
 

@@ -158,19 +158,21 @@ function judgeOutage(
     return { ...judged, measured, miss: describeStayingDown(client, false) };
   }
   if (isRto || judged.miss || !findUsersLimit(limit, analysis)) return judged;
-  const healed = listJudgedRecords(client, analysis).filter(({ end }) => end);
+  const healed = listJudgedRecords(client, limit, analysis).filter(({ end }) => end);
   return compareRecords(name, healed, limit, 'was down') ?? judged;
 }
 
-function listJudgedRecords(client: ClientOutcome, analysis: Analysis): OutageRecord[] {
-  return listClientRecords(client, analysis).map((record) => applyJudgedEnd(record, analysis));
+function listJudgedRecords(client: ClientOutcome, limit: Comparison, analysis: Analysis): OutageRecord[] {
+  return listClientRecords(client, analysis).map((record) => applyJudgedEnd(record, analysis, limit));
 }
 
 /** An RTO limits the outage of each failure. An `outage` that the scenario writes limits their sum. */
 function judgeDowntime(client: ClientOutcome, rto: Comparison, analysis: Analysis): ClientLimit | null {
   // A length could never be shown to be 0.
   if (rto.value === 0) return judgeTime('outage', client.outageMs, rto);
-  return compareRecords('outage', listJudgedRecords(client, analysis), rto, 'was down') ?? judgeTime('outage', 0, rto);
+  return (
+    compareRecords('outage', listJudgedRecords(client, rto, analysis), rto, 'was down') ?? judgeTime('outage', 0, rto)
+  );
 }
 
 function compareRecords(
@@ -196,7 +198,7 @@ function compareRecords(
 function judgeHang(client: ClientOutcome, limit: Comparison | undefined, analysis: Analysis): ClientLimit | null {
   const record = recordLongestHang(client, analysis);
   if (!record || !limit) return null;
-  return compareRecords('longestHang', [applyJudgedEnd(record, analysis)], limit, 'had a request hang');
+  return compareRecords('longestHang', [applyJudgedEnd(record, analysis, limit)], limit, 'had a request hang');
 }
 
 /** No failure has caused such an outage, but a run with it does not show that the limit holds. */

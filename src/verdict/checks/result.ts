@@ -1,3 +1,4 @@
+import type { OpenQuestion } from '../../scenario/file/files-say.js';
 import type { HarmKind } from '../hazards/harms.js';
 
 export type CheckVerdict = 'pass' | 'fail' | 'inconclusive';
@@ -15,6 +16,8 @@ export interface Doubt {
   /** The most that it can have added to a time. Absent: it can explain all of the finding. */
   explainsMs?: number;
   evidence?: number[];
+  /** The user's answer would settle it. */
+  question?: OpenQuestion;
 }
 
 /** One thing that has failed within a check. */

@@ -7,9 +7,11 @@ const FINDS_CLUSTER = /--(?:compose|ssh|ssh-config|cluster|kube|context|kubeconf
 
 /** The command that audits the configuration of a run against the run's limits. It leaves the user's cluster alone. */
 export function formatAuditCommand({ stack: { project, file }, userOptions = {} }: Scenario): string | undefined {
-  const { config, rtoMs, rpoMs } = userOptions;
+  const { config, rtoMs, rpoMs, clientTimeoutMs } = userOptions;
   const source = project
     ? (project.options.match(FINDS_CLUSTER) ?? []).join(' ')
     : (config?.map(shellQuoted).join(' ') ?? formatFlags({ stack: file }));
-  return source === '' ? undefined : `patroni-chaos audit ${source}${formatUserOptions({ rtoMs, rpoMs })}`;
+  return source === ''
+    ? undefined
+    : `patroni-chaos audit ${source}${formatUserOptions({ rtoMs, rpoMs, clientTimeoutMs })}`;
 }

@@ -1,4 +1,5 @@
 import type { Interval } from '../../core/interval.js';
+import { LEAST_UNUSED_MS, type UnusedTimer } from '../measure/outage/record.js';
 import { findWorstCase, type WorstCase } from '../measure/outage/summaries.js';
 import { listRecords } from './outage-end.js';
 import type { RunResult } from './run-result.js';
@@ -37,4 +38,20 @@ export function describeLoadWorstCase(result: Measured, measuredMs: number): str
   if (findEndlessWait(result)) return formatWorstCase('endless');
   const { outageMs = measuredMs } = findLoadWorstCase(result) ?? {};
   return formatDuration(outageMs) === formatDuration(measuredMs) ? undefined : formatWorstCase(outageMs);
+}
+
+/** A smaller difference between the worst case and the measurement needs no sum. */
+const LEAST_EXPLAINED_MS = 1000;
+
+/** The lines of the sum that leads from the measurement to the worst case, the largest term first. */
+export function listWorstCaseTerms(unused: readonly UnusedTimer[] = []): string[] {
+  if (unused.reduce((sum, { ms }) => sum + ms, 0) <= LEAST_EXPLAINED_MS) return [];
+  const terms = unused.filter(({ ms }) => ms >= LEAST_UNUSED_MS).sort((a, b) => b.ms - a.ms);
+  return terms.map(describeTerm);
+}
+
+/** "+ 0.9 s if the leader fails right after renewing its key (ttl, db1.yml:10)" */
+function describeTerm({ of, ms, when = `for ${of}`, setting, at }: UnusedTimer): string {
+  const source = [setting, at].filter(Boolean).join(', ');
+  return `+ ${(ms / 1000).toFixed(1)} s ${when}${source && ` (${source})`}`;
 }

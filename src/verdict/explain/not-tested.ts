@@ -56,9 +56,10 @@ function describeSparedClients({ facts, leadership: { causedBy } }: Analysis): s
 }
 
 /** The load could only recover because it gives up as we recommend. */
-function describeOwnTimeouts({ facts, injections }: Analysis): string | undefined {
+function describeOwnTimeouts({ facts, injections, scenario }: Analysis): string | undefined {
   const { connectTimeoutMs = 0, writeTimeoutMs } = routeOf(facts.config);
-  if (writeTimeoutMs === undefined || !injections.some(isSilenced)) return undefined;
+  const isUsers = writeTimeoutMs === scenario.userOptions?.clientTimeoutMs;
+  if (writeTimeoutMs === undefined || isUsers || !injections.some(isSilenced)) return undefined;
   return `Clients without timeouts of ${formatBound(connectTimeoutMs)} to connect and ${formatBound(writeTimeoutMs)} for a write.`;
 }
 

@@ -14,15 +14,13 @@ import type { Check } from '../checks/result.js';
 
 type OpenPoints = Pick<RunResult, 'questions' | 'laterQuestions' | 'notTested' | 'seen' | 'accepted'>;
 
-/** Returns what the user's files leave open after this run. After a failure, no answer can change the verdict. */
+/** Returns what is left open after this run. After a failure, no answer can change the verdict. */
 export function listOpenPoints(
   analysis: Analysis,
   checks: readonly Check[],
   causes: readonly Cause[] = [],
 ): OpenPoints {
-  const { filesSay } = analysis.scenario;
-  if (!filesSay) return {};
-  const { doubts, warnings, untested = [], accepted = [] } = filesSay;
+  const { doubts = [], warnings = [], untested = [], accepted = [] } = analysis.scenario.filesSay ?? {};
   const ofFailures = checks.flatMap((check) => listPossibleCauses(check.name, { ...check, ...check.found }, analysis));
   // The fix of an outage that was too long allows for the time that a doubt can add.
   const isTooLong = findCheck(checks, 'write-outage')?.verdict === 'fail';
@@ -47,7 +45,13 @@ export function listOpenPoints(
   const ofOpen = open.flatMap((doubt) =>
     doubt.questions.map((one) => (doubt.rule && named.includes(doubt.rule) ? { ...one, fix: undefined } : one)),
   );
-  const questions = dropRepeats([...ofOpen, ...ofBehind, ...asked.flatMap(({ question }) => question ?? [])]);
+  const ofChecks = checks.flatMap((check) => check.doubts?.flatMap(({ question }) => question ?? []) ?? []);
+  const questions = dropRepeats([
+    ...ofChecks,
+    ...ofOpen,
+    ...ofBehind,
+    ...asked.flatMap(({ question }) => question ?? []),
+  ]);
   const told = new Set([...named, ...[...open, ...behind, ...asked].map(({ rule }) => rule)]);
   const hasFailed = checks.some(({ verdict }) => verdict === 'fail');
   const remarks = untested.filter(({ rule, isOfPass }) => !(rule && told.has(rule)) && !(isOfPass && hasFailed));

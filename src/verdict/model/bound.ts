@@ -13,7 +13,7 @@ export interface TimerInput {
   dcs: StackDcs;
   /** The version of Patroni that ran; without one, a current one. */
   patroniVersion?: string | undefined;
-  /** When the DCS had its quorum back, in ms after the fault. Absent: it kept it while the leader key was there. */
+  /** When the DCS had its quorum back, in ms after the fault. No setting explains that wait, so no limit allows for it. */
   quorumBackMs?: number | undefined;
   /** When the DCS lost its leader, too, in ms after the fault or after `quorumBackMs`; negative: before it. */
   dcsLeaderLostMs?: number | undefined;

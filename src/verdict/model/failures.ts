@@ -5,7 +5,7 @@ import { createTerm, type TimerName } from './timers.js';
 
 /** Which timers of `timers.ts` run in which failure. */
 
-const EXPIRY = ['dcs-quorum', 'dcs-election', 'leader-key'] as const;
+const EXPIRY = ['dcs-election', 'leader-key'] as const;
 
 /** From the fault until the leader has lost its key, or has noticed a crash after which it keeps the key. */
 export const DETECTION_TIMERS: Readonly<Record<FailureMode, readonly TimerName[]>> = {

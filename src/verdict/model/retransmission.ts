@@ -26,6 +26,7 @@ export function createRetransmission(
   return {
     name: 'retransmission',
     of: "TCP's retransmission",
+    when: 'if the virtual IP arrives just after a retransmission',
     phase: 'client',
     settings: ofAddress.flatMap(({ settings }) => settings),
     longestMs: (other) =>

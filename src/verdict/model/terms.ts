@@ -15,8 +15,10 @@ export interface Term {
   name: string;
   /** As a noun: "HAProxy's checks". */
   of: string;
+  /** When it takes that long, as a clause: "if the leader fails right after renewing its key". */
+  when?: string | undefined;
   phase: Exclude<PhaseName, 'rejoin'>;
-  /** The settings that decide its length. Empty if that is hard-coded. */
+  /** The settings that decide its length, the main one first. Empty if that is hard-coded. */
   settings: readonly ProgramSetting[];
   /** The longest that it runs with these settings. Negative for a time in which the old leader still takes writes. */
   longestMs: (config: EffectiveConfig) => number;

@@ -6,9 +6,7 @@ import type { Polling } from '../../cluster/components/router-model.js';
 import { routerModelOf } from '../../cluster/components/router-models.js';
 import type { DurationRange } from '../../core/units.js';
 import type { EffectiveConfig } from '../../history/events.js';
-import { routeOf } from '../../history/route.js';
 import type { FailureMode, TimerInput } from './bound.js';
-import { recommendWriteTimeoutMs } from './client-timeout.js';
 import { findRenewalMs, nameEarlyEnd } from './lease.js';
 import { listAwaitedWork, sumWorkMs } from './recovery-work.js';
 import { estimateRewindWaitMs } from './standby-reply.js';
@@ -44,8 +42,9 @@ const FURTHER_ROUNDS = 2;
 export const KEY_EXPIRES: readonly FailureMode[] = ['gone', 'isolated', 'frozen', 'orphaned', 'cut-from-dcs'];
 export const CRASHES: readonly FailureMode[] = ['crash-in-place', 'crash-failover', 'crash-unstartable'];
 
-interface Row extends Omit<Term, 'name' | 'of' | 'settings' | 'longestMs' | 'isEndless'> {
+interface Row extends Omit<Term, 'name' | 'of' | 'when' | 'settings' | 'longestMs' | 'isEndless'> {
   of: string | ((input: TimerInput) => string);
+  when?: string | ((input: TimerInput) => string);
   settings: (input: TimerInput) => readonly ProgramSetting[];
   longestMs: (input: TimerInput) => number;
   /** The least that it runs; without this, 0. */
@@ -56,22 +55,16 @@ interface Row extends Omit<Term, 'name' | 'of' | 'settings' | 'longestMs' | 'isE
 const ofPatroni = (...names: string[]): ProgramSetting[] => names.map((name) => ({ program: 'Patroni', name }));
 
 const TIMERS = {
-  /** No key expires without a quorum. */
-  'dcs-quorum': {
-    of: "the DCS's quorum",
-    phase: 'detection',
-    isAllowance: true,
-    settings: () => [],
-    longestMs: ({ quorumBackMs = 0 }) => quorumBackMs,
-  },
   'dcs-election': {
     of: "the DCS's election",
+    when: "if the DCS's own election is slow, and the key lives its longest",
     phase: 'detection',
     settings: listElectionSettings,
     longestMs: ({ dcs, config, dcsLeaderLostMs }) => findRenewalMs(dcs.model.timing, config.dcs, dcsLeaderLostMs),
   },
   'leader-key': {
     of: 'the leader key',
+    when: 'if the leader fails right after renewing its key',
     phase: 'detection',
     settings: listKeySettings,
     longestMs: findKeyMs,
@@ -99,6 +92,7 @@ const TIMERS = {
   },
   'router-gives-up': {
     of: nameChecks,
+    when: "if the router's check comes right after the fault, and ends the writes sooner",
     phase: 'detection',
     isOfRouter: true,
     settings: ({ config }) => findPolling(config)?.dropSettings ?? [],
@@ -109,6 +103,7 @@ const TIMERS = {
   /** PostgreSQL ends the WAL sender of a silent standby, if its member key has not expired by then. */
   'standby-key': {
     of: "the standby's key",
+    when: 'if the standby fails right after renewing its key',
     phase: 'detection',
     settings: (input) => [...listKeySettings(input), { program: 'PostgreSQL', name: 'wal_sender_timeout' }],
     longestMs: (input) => {
@@ -123,6 +118,7 @@ const TIMERS = {
   /** Neither a crash of PostgreSQL nor the loss of a standby wakes Patroni (postgresql/sync.py, _ReplicaList). */
   'leader-loop': {
     of: "the leader's HA loop",
+    when: "if the leader's Patroni has just ended a cycle, and acts only in its next",
     phase: 'detection',
     settings: () => ofPatroni('loop_wait'),
     longestMs: ({ config }) => config.patroni.loopWaitMs,
@@ -164,6 +160,7 @@ const TIMERS = {
   },
   'replica-loop': {
     of: "the replicas' HA loop",
+    when: 'if the replicas notice the free key only in their next cycle',
     phase: 'election',
     settings: () => ofPatroni('loop_wait'),
     longestMs: ({ dcs, config, mode, patroniVersion }) =>
@@ -195,6 +192,7 @@ const TIMERS = {
    */
   'race-backoff': {
     of: "the replicas' back-off",
+    when: 'if the replicas back off for as long as they may',
     phase: 'election',
     settings: () => ofPatroni('primary_race_backoff', 'loop_wait'),
     longestMs: (input) => {
@@ -210,16 +208,21 @@ const TIMERS = {
     longestMs: () => PROMOTION_MS,
   },
   'standby-rewind': {
-    of: "a standby's rewind",
+    of: "the remaining standby's rewind",
+    when: 'if the remaining standby needs pg_rewind, since commits wait for it',
     phase: 'client',
     track: 'node',
-    settings: () => [...ofPatroni('loop_wait'), { program: 'PostgreSQL', name: 'wal_receiver_status_interval' }],
+    settings: () => [
+      ...ofPatroni('synchronous_mode_strict', 'loop_wait'),
+      { program: 'PostgreSQL', name: 'wal_receiver_status_interval' },
+    ],
     longestMs: ({ config }) => estimateRewindWaitMs(config.patroni),
     isEndless: ({ standbyAhead }) => standbyAhead === 'stays-out',
   },
   /** A standby that asks the new leader too early, as before its slot is there, pauses until its next attempt. */
   'standby-reconnect': {
     of: "a standby's reconnection",
+    when: "if commits wait for a standby's second attempt to connect",
     phase: 'client',
     track: 'node',
     settings: () => [{ program: 'PostgreSQL', name: 'wal_retrieve_retry_interval' }],
@@ -244,6 +247,7 @@ const TIMERS = {
   },
   'standby-choice': {
     of: "the new leader's choice of a standby",
+    when: 'if the new leader names its standby only in its next cycle',
     phase: 'client',
     track: 'node',
     settings: () => ofPatroni('loop_wait'),
@@ -251,6 +255,7 @@ const TIMERS = {
   },
   'quorum-change': {
     of: 'the new leader to give up its lost standby',
+    when: 'if the new leader gives up its lost standby only in its next cycle',
     phase: 'client',
     track: 'node',
     settings: () => ofPatroni('loop_wait'),
@@ -258,6 +263,7 @@ const TIMERS = {
   },
   'router-checks': {
     of: nameChecks,
+    when: (input) => `if ${nameChecks(input)} have just missed the leader`,
     phase: 'routing',
     track: 'router',
     isOfRouter: true,
@@ -288,6 +294,7 @@ const TIMERS = {
   /** A backup takes the virtual IP of a dead host once it has missed its advertisements. */
   'holder-silence': {
     of: "keepalived's takeover",
+    when: 'if the holder of the virtual IP fails right after an advertisement',
     phase: 'routing',
     isOfRouter: true,
     settings: () => [{ program: 'keepalived', name: 'advert_int' }],
@@ -295,6 +302,7 @@ const TIMERS = {
   },
   'pooler-retry': {
     of: "PgBouncer's next attempt",
+    when: "if PgBouncer's last connection has failed just before the leader is ready",
     phase: 'client',
     track: 'router',
     isOfRouter: true,
@@ -313,7 +321,8 @@ const TIMERS = {
   },
   /** Sessions hang at a silent leader until the router drops it, however soon another node leads. */
   'leader-drop': {
-    of: "HAProxy's checks of a silent server",
+    of: "HAProxy's removal of the silent leader",
+    when: 'if a session waits at the silent old leader until HAProxy drops it',
     phase: 'routing',
     track: 'alongside',
     isOfRouter: true,
@@ -324,18 +333,10 @@ const TIMERS = {
       return hangs ? (routerModelOf(config).untilDropped?.(config, isFrozen || mode === 'frozen')?.maxMs ?? 0) : 0;
     },
   },
-  /** A session that is open at a silent host itself waits until its client gives up. */
-  'client-timeout': {
-    of: "the clients' own timeout",
-    phase: 'client',
-    track: 'alongside',
-    settings: ({ config }) => (config.patroni.synchronousMode ? ofPatroni('ttl', 'loop_wait') : []),
-    longestMs: ({ config }) =>
-      routeOf(config).writeTimeoutMs === undefined ? 0 : recommendWriteTimeoutMs(config.patroni),
-  },
   /** An old leader that is back as a replica gets writes until the router drops it. */
   'replica-drop': {
-    of: "HAProxy's checks of the old leader",
+    of: "HAProxy's removal of the old leader",
+    when: 'if the old leader refuses writes until HAProxy drops it',
     phase: 'routing',
     track: 'alongside',
     isOfRouter: true,
@@ -349,11 +350,12 @@ export type TimerName = keyof typeof TIMERS;
 
 /** Returns one timer as it runs in this failure. */
 export function createTerm(name: TimerName, input: TimerInput): Term {
-  const { of, settings, longestMs, shortestMs: _shortestMs, isEndless, ...row }: Row = TIMERS[name];
+  const { of, when, settings, longestMs, shortestMs: _shortestMs, isEndless, ...row }: Row = TIMERS[name];
   return {
     ...row,
     name,
     of: typeof of === 'string' ? of : of(input),
+    when: typeof when === 'function' ? when(input) : when,
     settings: settings(input),
     longestMs: (config) => longestMs({ ...input, config }),
     ...(isEndless?.(input) && { isEndless: true }),

@@ -25,7 +25,7 @@ import { excludesZero } from '../stats/quantile.js';
 import type { Shift } from '../stats/shift.js';
 import { describeAllLosses } from './configurations.js';
 import type { Entry } from './entries.js';
-import { CALCULATED, formatWorstCase } from '../../../verdict/explain/load-outages.js';
+import { CALCULATED, formatWorstCase, listWorstCaseTerms } from '../../../verdict/explain/load-outages.js';
 import { findWorstMs } from '../failed-outage.js';
 
 /** The rows below the headline, as a run's result has them. A figure that the headline has told is not repeated. */
@@ -89,10 +89,16 @@ function measureOutage({ cell, main, distribution, campaign }: Entry, told: Told
     other: found && formatShare(found, limitMs === undefined ? 'not as expected' : 'over the limit'),
   };
   const worst = cell.rounds.some(({ endlessWait }) => endlessWait) ? 'endless' : findWorstMs(cell, distribution);
+  const ofWorst = cell.rounds.find(({ worstOutageMs }) => worst !== undefined && worstOutageMs === worst);
+  const terms = listWorstCaseTerms(ofWorst?.unused);
+  const source =
+    ofWorst && terms.length > 0
+      ? `which is round ${ofWorst.round} with ${formatDuration(ofWorst.writeOutageMs ?? 0)}`
+      : CALCULATED;
   const parts = [
     figures && !told.outage && describeSpread(figures),
     figures && supportsP95(figures) && `95th percentile ${formatStatistic(figures, 'p95Ms')}`,
-    worst !== undefined && `${formatWorstCase(worst)}, ${CALCULATED}`,
+    worst !== undefined && `${formatWorstCase(worst)}, ${source}`,
   ].filter(Boolean);
   // Beside a regression, "as expected" would read as a contradiction.
   const isPlain = parts.length === 0 && (limitMs !== undefined || !isCompared);
@@ -102,7 +108,7 @@ function measureOutage({ cell, main, distribution, campaign }: Entry, told: Told
   // What the settings predict is in the details.
   const limit = limitMs !== undefined && !told.limit && `limit ${formatBound(limitMs)}`;
   const name = MEASURE_LABELS[main];
-  return [{ name, verdict: found?.verdict, text: parts.join('; '), limit: limit || undefined }];
+  return [{ name, verdict: found?.verdict, text: parts.join('; '), limit: limit || undefined, terms }];
 }
 
 function measureLoss({ cell, campaign }: Entry): Measurement[] {

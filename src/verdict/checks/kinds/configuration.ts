@@ -71,7 +71,7 @@ function wasOnlyRewound({ rejoin, facts, injections }: Analysis): boolean {
 export function canTurnPass({ affects, addsMs, unlessRewound }: FileDoubt, analysis: Analysis): boolean {
   if (unlessRewound && wasOnlyRewound(analysis)) return false;
   if (addsMs === undefined) return affects.length > 0;
-  const [worst] = analysis.routeOutages[0].records.slice(0, 1).map(summarizeOutage);
+  const [worst] = analysis.routeOutages[0].records.slice(0, 1).map((record) => summarizeOutage(record));
   const outageMs = findWorstCase(worst)?.outageMs ?? findLongestDowntime(analysis)?.downMs ?? 0;
   return outageMs + addsMs > (analysis.scenario.userOptions?.rtoMs ?? Infinity);
 }

@@ -2,12 +2,14 @@ import { isUpperLimit, type Comparison } from '../../../core/comparison.js';
 import { formatDuration } from '../../../core/units.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { describeHang, HANG_MS, longestHangOf, type Hang } from '../../measure/drill/hang.js';
+import { routerModelOf } from '../../../cluster/components/router-models.js';
+import { doubtOwnTimeout, judgeSparedHang } from '../client-timeout.js';
 import { compareOutage, pickGravest } from '../compare.js';
 import { findLongestDowntime } from '../../measure/outage/downtime.js';
 import { findPartialOutage } from '../../measure/outage/hung-sessions.js';
 import { recordWait } from '../../measure/outage/record.js';
 import { durationOf } from '../../../core/interval.js';
-import { applyWorstCase } from '../../measure/outage/route-records.js';
+import { applyWorstCase, type RouteOutages } from '../../measure/outage/route-records.js';
 import { listClientRecords } from '../../measure/routes/client-records.js';
 import { defineCheck, fail, pass, type Finding } from '../check.js';
 import { findMax } from '../../../core/extremes.js';
@@ -49,15 +51,26 @@ function judgePools(analysis: Analysis, ofHangs?: Comparison): Finding[] {
     if (!isUpperLimit(limit)) return [];
     return analysis.routeOutages.flatMap((route) => {
       const partial = findPartialOutage(pool, route, analysis);
+      const weigh = (finding: Finding): Finding => doubtOwnTimeout(finding, { route, port, limit }, analysis);
+      const spared = !partial && !ofHangs && port === 'write' && judgeSparedHang(route, limit, analysis);
+      if (spared) return weigh(spared);
       if (!partial || (ofHangs && partial.isHang)) return [];
       const text = route.isOfLoad ? partial.text : `on the route ${route.name}, ${partial.text}`;
-      const reason = `${text}, but ${limit.describeSource()} a ${port} outage ${limit.toString()}`;
-      return applyWorstCase([partial.record], analysis).map((record): Finding => {
+      const reason = `${text}, but ${limit.describeSource()} a ${port} outage ${limit.toString()}${partial.isHang ? explainHang(route) : ''}`;
+      return applyWorstCase([partial.record], analysis, limit).map((record): Finding => {
         const finding = compareOutage(record, limit, 'sessions were down');
-        return { ...finding, measured: text, ...(finding.verdict === 'fail' && { reason }) };
+        const told = { ...finding, measured: text, ...(finding.verdict === 'fail' && { reason }) };
+        return partial.isHang ? weigh(told) : told;
       });
     });
   });
+}
+
+/** Names a router that leaves sessions hanging by design, beside the outage that the cluster itself had. */
+function explainHang({ facts, outage: { main } }: RouteOutages): string {
+  const { whyHangs } = routerModelOf(facts.config);
+  if (whyHangs === undefined || !main) return '';
+  return `. New sessions could write after ${formatDuration(durationOf(main))}, but ${whyHangs}`;
 }
 
 function judgeHang(hang: Hang, limit: Comparison | 'with-outage', analysis: Analysis): Finding {

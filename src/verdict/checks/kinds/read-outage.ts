@@ -6,6 +6,10 @@ import { hits } from '../../measure/events/injections.js';
 import { explainStall } from '../../measure/harness/machine.js';
 import { durationOf } from '../../../core/interval.js';
 import { hadNoReaders, hasReadRoute } from '../../measure/reads/reads.js';
+import { isUpperLimit } from '../../../core/comparison.js';
+import { findOutageEnd, isWithinFault } from '../../measure/outage/endless.js';
+import { recordWait } from '../../measure/outage/record.js';
+import { compareOutage } from '../compare.js';
 import { defineCheck, fail, inconclusive, pass, WITHIN_ERROR, type Finding } from '../check.js';
 import { judgeDuration } from '../durations.js';
 import type { Facts } from '../../measure/events/facts.js';
@@ -90,6 +94,13 @@ export function judgeReads(facts: Facts, analysis: Analysis): Finding | null {
   const minMs = outage.mayBeOurs ? 0 : Math.max(0, lengthMs - error);
   const between = { minMs, maxMs: lengthMs + error };
   if (expectation !== 'none') {
+    const end =
+      main &&
+      isUpperLimit(expectation) &&
+      analysis.limits.readOutage?.origin === 'user' &&
+      findOutageEnd({ parts: [main], first: main.first }, facts, analysis);
+    if (end && 'faultMs' in end && isWithinFault(expectation, end.faultMs, analysis))
+      return compareOutage({ ...recordWait('', main, evidence), kind: 'reads', end }, expectation, 'reads were down');
     // Reads that went down with the writes have waited for the same failover.
     const { workMs } = shareTimers(during, analysis.routeOutages[0]);
     return { ...judgeDuration(expectation, { lengthMs, between, text, evidence }, reason), delay: { during, workMs } };

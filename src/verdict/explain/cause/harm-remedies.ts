@@ -28,6 +28,11 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     when: (analysis) => findPromotedWithoutKey(analysis) !== null,
   },
   {
+    text: 'Give your drivers a timeout for connecting and one for statements, and state the latter with `--client-timeout`.',
+    checks: ['never-answered'],
+    when: ({ scenario }) => scenario.userOptions?.clientTimeoutMs === 0,
+  },
+  {
     text: 'In maintenance mode Patroni demotes no node. {Do:end-pause}.',
     rule: 'pause',
     checks: SPLIT_BRAIN,

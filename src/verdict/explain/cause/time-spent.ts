@@ -3,7 +3,7 @@ import { totalOf, type Interval } from '../../../core/interval.js';
 import { formatBound, formatDuration } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
 import type { EffectiveConfig } from '../../../history/events.js';
-import { findSettingLines } from '../../../scenario/file/files-say.js';
+import { locateSetting } from '../../../scenario/file/locate-setting.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { listTimesWithoutQuorum } from '../../measure/events/downtimes.js';
 import { findLateHealMs } from '../../measure/events/heals.js';
@@ -171,10 +171,7 @@ export function summarizeStretch({ of, times, timer, unusedMs }: Stretch, analys
     const value = formatValue(one, facts.config);
     return value === undefined ? one.name : `${one.name} ${describeValue(analysis, one.name, value)}`;
   });
-  const lines = timer.settings.map((one) => {
-    const set = scenario.userOptions?.set?.find((pair) => pair.startsWith(`${one.name}=`));
-    return set === undefined ? findSettingLines(scenario.filesSay, one) : [`--set ${set}`];
-  });
+  const lines = timer.settings.map((one) => locateSetting(scenario, one));
   const all = [...new Set(lines.flat())];
   const at = all.length > MOST_LINES ? [...new Set(lines.flatMap((own) => own[0] ?? []))] : all;
   return {

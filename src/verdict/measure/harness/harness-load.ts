@@ -63,7 +63,7 @@ function mostAtServer({ facts, scenario }: Judged, maxHeld: number): number | nu
   if (facts.steps.some(({ effect }) => effect !== 'none')) return null;
   // The pools of real drivers are in the same database.
   if (facts.clients.starts.length > 0) return null;
-  if (load.statementTimeout.ms < USUAL_TIMEOUT_MS) return null;
+  if (load.statementTimeout.ms < USUAL_TIMEOUT_MS || scenario.userOptions?.clientTimeoutMs) return null;
   const starts = 1 + facts.background.filter(({ ended }) => ended !== undefined).length;
   const ofPgbench = starts * (stack.background?.clients ?? 0);
   return 2 * maxHeld + BESIDE_LOAD + ofPgbench + facts.allWrites.unacknowledged.filter(reachedUsualTimeout).length;

@@ -1,6 +1,8 @@
+import { isUpperLimit } from '../../../core/comparison.js';
 import { formatDuration } from '../../../core/units.js';
 import { BRIEF_BELOW_MS, findReactionMs } from '../../../scenario/file/worst-case.js';
 import type { Analysis } from '../analysis.js';
+import { listDcsDown } from '../events/downtimes.js';
 import type { Facts } from '../events/facts.js';
 import { findCutOffMs } from './downtime.js';
 import { BEFORE_HEAL_MS, findLastHeal, type Heal } from '../events/heals.js';
@@ -47,13 +49,17 @@ function findHeal(parts: readonly Part[], analysis: Analysis, { config } = analy
   const routingMs = config ? predictRoutingMs(config) : 0;
   const reactionMs = config ? findReactionMs(config.patroni) : Infinity;
   const isRestarted = isHealedAsSupervisor(analysis);
-  const ends = listSpannedHeals(parts, analysis).flatMap(({ heal, part }): HealEnd[] => {
+  const spanned = listSpannedHeals(parts, analysis);
+  const faultMs = Math.max(...spanned.map(({ heal }) => heal.atMs - heal.effectiveMs));
+  const { origin, isOption, bound } = analysis.limits.writeOutage ?? {};
+  const isLimitByChance = origin === 'user' && !isOption && isWithinFault(bound, faultMs, analysis);
+  const ends = spanned.flatMap(({ heal, part }): HealEnd[] => {
     const { of, beganMs, atMs: healMs, lastsFromMs } = heal;
     const isUntilFailover = facts.waits.some(({ what, t }) => what === 'failover' && t > part.fromMs && t <= healMs);
     if (isRestarted && of === 'fault') return [];
     if (scenario.expect.beforeHeal !== undefined)
-      return [{ kind: isLateStall(part, heal, analysis) ? 'healed' : 'endless', healMs, isUntilFailover }];
-    if (!isUntilFailover && healMs < lastsFromMs) return [];
+      return [{ kind: isLateStall(part, heal, analysis) ? 'healed' : 'endless', healMs, faultMs, isUntilFailover }];
+    if (!isUntilFailover && healMs < lastsFromMs && !isLimitByChance) return [];
     // The route may still have been on its way to a new leader.
     const isFollowing = failovers.some(
       ({ milestones: { T4 } }) => T4 && T4.atMs < healMs && T4.atMs + routingMs > healMs,
@@ -61,9 +67,27 @@ function findHeal(parts: readonly Part[], analysis: Analysis, { config } = analy
     // A step may have been harmless until a later fault.
     const faultsMs = of === 'step' ? injections.map((one) => one.beganMs).filter((ms) => ms < healMs) : [];
     const hadTime = healMs - Math.max(beganMs, ...faultsMs) >= reactionMs + FOLLOW_UP_MS && !isFollowing;
-    return [{ kind: hadTime ? 'endless' : 'healed', healMs, isUntilFailover }];
+    return [
+      { kind: hadTime || awaitsQuorum(part, heal, analysis) ? 'endless' : 'healed', healMs, faultMs, isUntilFailover },
+    ];
   });
   return ends.find(({ kind }) => kind === 'endless') ?? ends[0];
+}
+
+/** Once the leader has demoted itself, no time would have helped while the DCS had no quorum. */
+function awaitsQuorum({ fromMs }: Part, { atMs, lastsFromMs }: Heal, analysis: Analysis): boolean {
+  const hasDemoted = analysis.facts.logs.some(
+    ({ tag, t }) => tag === 'demoting' && t > fromMs - BEFORE_HEAL_MS && t < atMs,
+  );
+  return hasDemoted && atMs >= lastsFromMs && listDcsDown(analysis, atMs - BEFORE_HEAL_MS).length > 0;
+}
+
+/**
+ * Whether a scenario's limit is no longer than the fault. An outage that began late in the fault, and ended with the heal,
+ * would then meet it only by the length of the hold.
+ */
+export function isWithinFault(limit: unknown, faultMs: number, { scenario }: Analysis): boolean {
+  return scenario.expect.beforeHeal === undefined && isUpperLimit(limit) && limit.value <= faultMs;
 }
 
 /** Whether the heal of a killed proxy stands for the user's unit, which starts it again at that time. */
@@ -118,19 +142,25 @@ export function findFreeingHeal(wait: readonly Interval[], analysis: Analysis): 
 }
 
 /**
- * Returns the end of an outage as the limit in force sees it. A scenario's own limit allows for the heal of a fault with a
- * fixed hold, and an RTO never does. With `beforeHeal`, the scenario says it itself.
+ * Returns the end of an outage as a limit sees it. A scenario's own limit allows for the heal of a fault with a fixed hold
+ * if it is longer than that fault, and an RTO never does. With `beforeHeal`, the scenario says it itself.
  */
-export function findJudgedEnd({ end }: OutageRecord, { limits, scenario }: Analysis): OutageEnd | undefined {
+export function findJudgedEnd(
+  { end }: OutageRecord,
+  analysis: Analysis,
+  limit: unknown = analysis.scenario.expect.writeOutage,
+): OutageEnd | undefined {
   if (!end || !('healMs' in end)) return end;
-  const { beforeHeal } = scenario.expect;
+  const { beforeHeal } = analysis.scenario.expect;
   const isMiss = beforeHeal === undefined ? end.isUntilFailover : beforeHeal !== 'any' && end.kind === 'endless';
-  return limits.writeOutage?.isOption || isMiss ? end : undefined;
+  return analysis.limits.writeOutage?.isOption || isMiss || isWithinFault(limit, end.faultMs, analysis)
+    ? end
+    : undefined;
 }
 
-/** Returns the record with the end that the limit in force sees. */
-export function applyJudgedEnd(record: OutageRecord, analysis: Analysis): OutageRecord {
-  const end = findJudgedEnd(record, analysis);
+/** Returns the record with the end that a limit sees; by default that on the write outage. */
+export function applyJudgedEnd(record: OutageRecord, analysis: Analysis, limit?: unknown): OutageRecord {
+  const end = findJudgedEnd(record, analysis, limit);
   return { ...record, end, ...(record.end && !end && { isHealExcused: true }) };
 }
 

@@ -59,22 +59,6 @@ describe('a dead host', () => {
     expect(listRemarks(result)).toEqual([expect.stringMatching(/power failure/)]);
     expect(listRemarks(ask(60_000, slowDrop))).toEqual([]);
   });
-
-  it("keeps a client without a proxy until that client's timeout, which a fix can shorten", () => {
-    const route = {
-      name: 'libpq',
-      router: 'libpq',
-      write: '',
-      read: '',
-      connectTimeoutMs: 2000,
-      writeTimeoutMs: 41_000,
-    };
-    const timing = { config: { route, patroni: { synchronousMode: true } }, firstWrite: 30_600 };
-    const passed = ask(45_000, timing);
-    expect([findVerdict(passed), findWorstS(passed)]).toEqual(['pass', 41]);
-    expect(listRemarks(passed)).toEqual([expect.stringMatching(/2 s to connect and 41 s for a write/)]);
-    expect(listEdits(ask(40_000, timing))).toEqual(['loop_wait']);
-  });
 });
 
 describe('a new leader that takes its first write long after HAProxy has admitted it', () => {

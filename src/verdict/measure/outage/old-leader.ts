@@ -1,7 +1,5 @@
 import { routerModelOf } from '../../../cluster/components/router-models.js';
-import { namesBeside } from '../../../cluster/components/shared-hosts.js';
 import { durationOf } from '../../../core/interval.js';
-import { isProxyOf, routeOf } from '../../../history/route.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Term } from '../../model/terms.js';
 import { createTerm } from '../../model/timers.js';
@@ -23,7 +21,7 @@ export function measureOldLeader(seen: Seen, failover: FailoverFacts, countsFrom
       ? listRefusals(seen, failover)
       : input.mode === 'graceful'
         ? listAfterShutdown(seen, causedBy)
-        : listSilences(seen, causedBy).filter(() => stopsAtFault);
+        : [createTerm('leader-drop', input)].filter(() => isSilenced(causedBy) && stopsAtFault);
   return terms
     .filter(({ longestMs }) => longestMs(input.config) > 0)
     .map((term) => ({
@@ -43,14 +41,6 @@ function findWaitForDrop(seen: Seen, { leadership, milestones: { T7 } }: Failove
   );
   const hasWaited = drop && drop.t > readyMs + SEEN_APART_MS && drop.t <= outage.toMs + SEEN_APART_MS;
   return hasWaited ? { used: { fromMs: readyMs, toMs: Math.min(drop.t, outage.toMs) } } : {};
-}
-
-/** Sessions hang at a silent leader until their router drops it, or until their client gives up. */
-function listSilences({ facts, config, input }: Seen, cause: Injection): Term[] {
-  if (!isSilenced(cause)) return [];
-  const beside = namesBeside(facts.start?.nodes ?? [], cause.node);
-  const losesOwnPeer = !routerModelOf(config).untilDropped || beside.some((name) => isProxyOf(name, routeOf(config)));
-  return [createTerm('leader-drop', input), ...(losesOwnPeer ? [createTerm('client-timeout', input)] : [])];
 }
 
 /** A host that is shut down can fall silent before the router has dropped it, and get a new connection then. */

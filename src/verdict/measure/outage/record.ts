@@ -1,5 +1,7 @@
 import type { DurationRange } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
+import { locateSetting } from '../../../scenario/file/locate-setting.js';
+import type { Scenario } from '../../../scenario/file/schema.js';
 import type { Delay } from '../harness/delay.js';
 import { totalOf, type Interval } from '../../../core/interval.js';
 import { listShares } from '../../model/terms.js';
@@ -50,6 +52,8 @@ export function isStillDown(end: string | undefined): boolean {
 export interface HealEnd {
   kind: 'endless' | 'healed';
   healMs: number;
+  /** How long the fault had lasted by then. */
+  faultMs: number;
   /** The scenario has waited for a failover in it, so its author did not plan for the heal to end it. */
   isUntilFailover: boolean;
 }
@@ -63,19 +67,30 @@ export interface OutageSummary extends Pick<OutageRecord, 'sender' | 'kind' | 'f
   measuredMs: number;
   /** `measuredMs`, and the part of each timer that this run happened not to use. */
   worstMs: number;
-  unused: { of: string; ms: number }[];
+  unused: UnusedTimer[];
   end?: EndKind;
   /** A wait that this run was spared, and that would not have ended. `worstMs` holds only where it does end. */
   endlessWait?: string;
 }
 
+/** A term of the sum that leads from the measurement to the worst case. */
+export interface UnusedTimer {
+  of: string;
+  ms: number;
+  /** As a clause: "if the leader fails right after renewing its key". */
+  when?: string | undefined;
+  /** The setting that decides most of it, and the user's line or `--set` option that has that. */
+  setting?: string | undefined;
+  at?: string | undefined;
+}
+
 /** Less than this is within the error of the measurement. */
 export const LEAST_UNUSED_MS = 50;
 
-/** Adds a record up. */
-export function summarizeOutage(record: OutageRecord): OutageSummary {
+/** Adds a record up. With the scenario, its timers get the lines of their settings. */
+export function summarizeOutage(record: OutageRecord, scenario?: Scenario): OutageSummary {
   const { sender, kind, fromMs, toMs, parts, timers, leastMs, end } = record;
-  const unused = listUnused(timers);
+  const unused = listUnused(timers, scenario);
   const endlessWait = timers.find(({ isEndless }) => isEndless)?.of;
   const unusedMs = unused.reduce((sum, { ms }) => sum + ms, 0);
   const measuredMs = totalOf(parts);
@@ -93,8 +108,21 @@ export function summarizeOutage(record: OutageRecord): OutageSummary {
 }
 
 /** What each timer adds to the measurement in the worst case. */
-export function listUnused(timers: readonly Timer[]): OutageSummary['unused'] {
-  return listShares(timers, ({ unusedMs }) => unusedMs).flatMap(([{ of }, ms]) => (ms > 0 ? { of, ms } : []));
+export function listUnused(timers: readonly Timer[], scenario?: Scenario): UnusedTimer[] {
+  const shares = listShares(timers, ({ unusedMs }) => unusedMs).filter(([, ms]) => ms > 0);
+  return shares.map(
+    ([
+      {
+        of,
+        when,
+        settings: [setting],
+      },
+      ms,
+    ]) =>
+      scenario
+        ? { of, ms, when, setting: setting?.name, at: setting && locateSetting(scenario, setting)[0] }
+        : { of, ms },
+  );
 }
 
 /** The timers that make the worst case longer, as a noun: "the leader key and HAProxy's checks". */

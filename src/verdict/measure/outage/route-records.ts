@@ -111,8 +111,12 @@ export function shareTimers(
 }
 
 /** Returns records as the limit in force sees them: a scenario's own limit is about this run alone. */
-export function applyWorstCase(records: readonly OutageRecord[], analysis: Analysis): readonly OutageRecord[] {
+export function applyWorstCase(
+  records: readonly OutageRecord[],
+  analysis: Analysis,
+  limit?: unknown,
+): readonly OutageRecord[] {
   return records.map((record) =>
-    applyJudgedEnd(analysis.limits.writeOutage?.isWorstCase ? record : dropUnused(record), analysis),
+    applyJudgedEnd(analysis.limits.writeOutage?.isWorstCase ? record : dropUnused(record), analysis, limit),
   );
 }

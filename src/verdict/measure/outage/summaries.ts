@@ -29,14 +29,16 @@ export function listOutageSummaries(analysis: Analysis): OutageSummary[] {
   ].flatMap((record) => (record ? [[record]] : []));
   const ofReads = analysis.routeOutages.map((route) => listUnendedReads(route, analysis));
   return [...ofRoutes, ...ofClients, ...ofSessions, ...ofReads].flatMap((records) =>
-    records.filter(({ end }, index) => index < MOST_LISTED || end).map(summarizeWithParts),
+    records
+      .filter(({ end }, index) => index < MOST_LISTED || end)
+      .map((record) => summarizeWithParts(record, analysis)),
   );
 }
 
-function summarizeWithParts(record: OutageRecord): OutageSummary {
+function summarizeWithParts(record: OutageRecord, { scenario }: Analysis): OutageSummary {
   const longest = record.parts.toSorted((a, b) => durationOf(b) - durationOf(a)).slice(0, MOST_LISTED);
   const parts = longest.sort((a, b) => a.fromMs - b.fromMs).map(({ fromMs, toMs }) => ({ fromMs, toMs }));
-  return { ...summarizeOutage(record), ...(parts.length > 1 && { parts }) };
+  return { ...summarizeOutage(record, scenario), ...(parts.length > 1 && { parts }) };
 }
 
 /** The record of a route's longest read outage, if that did not end by itself. */

@@ -76,7 +76,10 @@ describe('a dead leader', () => {
       builder.fault({ fault: 'kill', target: 'dcs-majority', node, injection: 2 + index }, times);
     }
     const steps = ['dcs-majority', 'leader'].map((target) => ({ fault: 'kill', target, hold: '1s' }));
-    const [record] = analyse(askWorstCase(600_000, timing, { steps }), builder.events()).routeOutages[0].records;
+    const { routeOutages, predictions } = analyse(askWorstCase(600_000, timing, { steps }), builder.events());
+    const [record] = routeOutages[0].records;
+    // Our heal has brought the quorum back, so `predicted` must not allow for that time.
+    expect(predictions.outage.maxMs).toBeLessThan(timing.keyGone);
     expect(record.timers.slice(0, 2)).toMatchObject([
       { name: 'dcs-election', used: span(FAULT_MS + 17_000, FAULT_MS + 20_000), unusedMs: 1500 },
       { name: 'leader-key', used: span(FAULT_MS + 20_000, FAULT_MS + 49_000) },

@@ -132,7 +132,8 @@ function measureSparedLoad({ analysis, outage: { fromMs, toMs, last, first } }: 
   if (!cut?.effective) return undefined;
   // That time is a part of the leader key's, so it adds nothing to the sum of the terms.
   const term = { name: 'cut', of: 'the cut', phase: 'detection', settings: [], longestMs: () => 0 } as const;
-  return { ...term, unusedMs: Math.max(0, fromMs - cut.effective.t) };
+  const when = 'for a client that the cut hits at once';
+  return { ...term, when, unusedMs: Math.max(0, fromMs - cut.effective.t) };
 }
 
 /** At worst, the fault comes just after the leader has renewed its key, and the DCS looks for expired keys late. */

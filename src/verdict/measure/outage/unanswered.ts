@@ -21,7 +21,7 @@ export interface Unanswered {
   tried: number;
   /** Those that waited on while later ones got through: to the end, until a heal, or for longer than the RTO. */
   hung: number;
-  /** `bug`: the known bug that explains them. `stranded`: how many of them a virtual IP left behind. */
+  /** `bug`: the known bug that explains them. `stranded`: how many of them a virtual IP or a Service left behind. */
   places: { route: string; where: string; hung: number; bug?: string; stranded?: number }[];
   /** The sentence of the headline; empty if none hung. */
   text: string;
@@ -95,6 +95,7 @@ export interface Hang {
   freeze: Freeze | undefined;
   /** What its router does by design, if it began while a node was silent. */
   why: string | undefined;
+  /** No setting of the cluster ends such a wait, and the user's applications are taken to have a timeout for it. */
   isStranded: boolean;
 }
 
@@ -145,14 +146,16 @@ function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
   const where = `${route === undefined ? router.title : `route ${route}`} (${router.describeEndpoint(record[port])})`;
   const isInFault = analysis.injections.some((one) => one.beganMs <= startMs && startMs <= (one.healed?.t ?? Infinity));
   const leftMs = record[port].includes(':') ? strandedAtMs(attempt, facts) : undefined;
-  const isStranded = leftMs !== undefined && leftMs < (freeze?.markedDown.t ?? Infinity);
+  const hasLeft = leftMs !== undefined && leftMs < (freeze?.markedDown.t ?? Infinity);
+  const isAtSilentPod = isInFault && router.whyHangs !== undefined && record.writeTimeoutMs !== undefined;
+  const isStranded = (hasLeft || isAtSilentPod) && analysis.scenario.userOptions?.clientTimeoutMs !== 0;
   const wait = recordWait(record.name, { fromMs: startMs, toMs: t }, [id]);
   const heal = findFreeingHeal(wait.parts, analysis);
   // A heal can free only a connection that was already waiting beside a working route.
   if (heal && heal.healMs > back.t) wait.end = findJudgedEnd({ ...wait, end: heal }, analysis);
   if (outcome === 'unanswered') wait.end = { kind: isFrozen ? 'never' : 'cut-short' };
   const seen = { id, record: wait, route: record.name, where, afterMs: t - back.t, isStranded };
-  if (isStranded) return { ...seen, freeze: undefined, why: STRANDED };
+  if (hasLeft) return { ...seen, freeze: undefined, why: STRANDED };
   if (!freeze && isEndedByDrop(attempt, config, facts))
     return { ...seen, freeze, why: `${router.title} had not yet dropped a silent server` };
   return { ...seen, freeze, why: isInFault ? router.whyHangs : undefined };

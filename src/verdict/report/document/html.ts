@@ -71,8 +71,8 @@ function renderPart(part: Part | Markup, isPanel = false): Markup {
 
 function renderMeasurements(measurements: readonly Measurement[]): Markup {
   const rows = measurements.map(
-    ({ name, verdict, text, limit = '' }) =>
-      markup`<dt class="${verdict ?? 'soft'}">${formatMark(verdict)} ${name}</dt><dd>${bindUnits(text)} <span class="soft">${bindUnits(limit)}</span></dd>\n`,
+    ({ name, verdict, text, limit = '', terms = [] }) =>
+      markup`<dt class="${verdict ?? 'soft'}">${formatMark(verdict)} ${name}</dt><dd>${bindUnits(text)} <span class="soft">${bindUnits(limit)}</span>${terms.map((term) => markup`<br>${bindUnits(term)}`)}</dd>\n`,
   );
   return markup`<dl class="measurements">${rows}</dl>\n`;
 }

@@ -63,10 +63,10 @@ function renderPart(part: Part, level: number): string {
     return blocksToMarkdown({ columns: ['', 'check', 'expected', 'measured'], cells }, level);
   }
   if ('measurements' in part) {
-    const cells = part.measurements.map(({ verdict, name, text, limit }) => [
+    const cells = part.measurements.map(({ verdict, name, text, limit, terms = [] }) => [
       verdict ? SIGN[verdict] : '',
       name,
-      text,
+      [text, ...terms].map((line) => ({ text: line })),
       limit ?? '',
     ]);
     return blocksToMarkdown({ columns: ['', 'what', 'measured', 'limit'], cells }, level);

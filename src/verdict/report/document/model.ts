@@ -71,6 +71,8 @@ export interface Measurement {
   text: string;
   /** With its label: "limit 30 s". */
   limit?: string | undefined;
+  /** The terms of a calculated figure, each on lines of its own: "+ 0.9 s if …". */
+  terms?: readonly string[] | undefined;
 }
 
 /** A figure of characters, which only a terminal shows. */

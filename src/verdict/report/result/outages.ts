@@ -3,11 +3,13 @@ import { findCheck } from '../../checks/index.js';
 import { SHORT_PAUSE_MS } from '../../measure/outage/outage.js';
 import { tellClient, tellWrites } from '../../explain/heading/tell-outage.js';
 import type { ClientOutcome } from '../../measure/routes/clients.js';
+import { findRouteEnd, listRecords } from '../../explain/outage-end.js';
+import { findWorstCase } from '../../measure/outage/summaries.js';
 import type { RunResult } from '../../explain/run-result.js';
 import type { Measurement } from '../document/model.js';
 import { count, duration } from '../format.js';
 import type { Check } from '../../checks/result.js';
-import { CALCULATED } from '../../explain/load-outages.js';
+import { CALCULATED, listWorstCaseTerms } from '../../explain/load-outages.js';
 
 /** An outage as a result tells it: in the headline, or in its row. Each figure stands in only one of them. */
 export interface ToldOutage {
@@ -25,16 +27,21 @@ export function tellWriteOutage(result: RunResult): ToldOutage | undefined {
   const verdict = check?.expected === 'any' && check.verdict === 'pass' ? undefined : check?.verdict;
   const expected = limitMs === undefined && verdict ? `expected ${check?.expected}` : undefined;
   const name = 'write outage';
+  const [record] = listRecords(result, 'route');
+  const terms = worst.text && findWorstCase(record) ? listWorstCaseTerms(record?.unused) : [];
+  const sum = record && terms.length > 0 && `${duration(record.measuredMs)}, and ${duration(record.worstMs)} at worst`;
   const calculated = worst.text && `${worst.text}, ${CALCULATED}`;
   const ofHeading = worst.isDeciding && verdict === 'fail' && `over the limit at worst, ${CALCULATED}`;
-  const allowed = isAllowed && `the scenario expects this, and allows ${formatBound(limitMs ?? 0)} in all`;
-  const remarks = [worst.isDeciding ? ofHeading : calculated, allowed, further, describeHazard(check)];
+  const allowed = isAllowed && `the scenario's limit of ${formatBound(limitMs ?? 0)} allows for the heal`;
+  const remarks = [sum || (worst.isDeciding ? ofHeading : calculated), allowed, further, describeHazard(check)];
+  const text = [...remarks, expected].filter(Boolean).join('; ') || describeVerdict(verdict, result);
   return {
-    rest: { name, verdict, text: [...remarks, expected].filter(Boolean).join('; ') || describeVerdict(verdict) },
+    rest: { name, verdict, text, terms },
     row: {
       name,
       verdict,
-      text: [measured, calculated, further, describeHazard(check)].filter(Boolean).join('; '),
+      text: [...(sum ? [sum] : [measured, calculated]), further, describeHazard(check)].filter(Boolean).join('; '),
+      terms,
       limit: limitMs === undefined ? expected : `limit ${formatBound(limitMs)}`,
     },
   };
@@ -71,9 +78,10 @@ export function tellClientOutage(client: ClientOutcome, result: RunResult): Told
   };
 }
 
-function describeVerdict(verdict: Check['verdict'] | undefined): string {
+function describeVerdict(verdict: Check['verdict'] | undefined, result: RunResult): string {
   if (verdict === undefined) return 'no limit given; --rto sets one';
   if (verdict === 'inconclusive') return 'undecided';
+  if (verdict === 'fail' && findRouteEnd(result)) return 'it did not end by itself, so it misses the limit';
   return verdict === 'pass' ? 'within the limit' : 'over the limit';
 }
 

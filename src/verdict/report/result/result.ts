@@ -55,7 +55,8 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
   ];
   const shown = measurements
     .filter(({ name, verdict }) => room.hasAllRows || verdict !== undefined || name === 'write outage')
-    .map((row) => (result.data?.background ? nameTestLoad(row) : row));
+    .map((row) => (result.data?.background ? nameTestLoad(row) : row))
+    .map((row) => (room.lacksSum ? { ...row, terms: [] } : row));
   const all = [...shown, ...(isMeasured ? [...listSiteRows(result), ...listDataRows(result)] : [])];
   return {
     headline: writeHeadline(judged, isMeasured).text,

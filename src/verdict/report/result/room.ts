@@ -11,6 +11,8 @@ export interface Room {
   notes: number;
   /** Also the measurements that no limit applies to, and the long form of a weakness that was seen. */
   hasAllRows: boolean;
+  /** The sum of a worst case is always shown, so the room is chosen without it. */
+  lacksSum?: true;
 }
 
 export const FULL_ROOM: Room = {
@@ -51,6 +53,12 @@ export function fitResult(result: RunResult, draw: (room: Room) => string): stri
       ? [ROOMS_OF_PASS, MOST_LINES.pass]
       : [ROOMS, MOST_LINES.first + MOST_LINES.further * Math.max(0, causes.length - 1)];
   const findRoom = (lines: number): Room | undefined =>
-    rooms.find((room) => draw(room).trimEnd().split('\n').length <= lines + dataLines);
+    rooms.find(
+      (room) =>
+        draw({ ...room, lacksSum: true })
+          .trimEnd()
+          .split('\n').length <=
+        lines + dataLines,
+    );
   return draw(findRoom(mostLines) ?? (verdict === 'pass' ? findRoom(MOST_LINES.longPass) : undefined) ?? OVERLONG_ROOM);
 }

@@ -20,7 +20,7 @@ export function measurementLines(all: readonly Measurement[], width: number, c: 
   const fitting = all.filter(({ text, limit }) => limit && columns(`${text}   ${limit}`) <= room);
   const textWidth = Math.max(0, ...fitting.map(({ text }) => columns(text)));
   return all.flatMap((one) => {
-    const { verdict, text, limit } = one;
+    const { verdict, text, limit, terms = [] } = one;
     const name = oneLine(one.name);
     const start = `  ${(verdict ? painter(verdict, c) : c.dim)(formatMark(verdict))} `;
     const [first = '', ...more] =
@@ -30,7 +30,8 @@ export function measurementLines(all: readonly Measurement[], width: number, c: 
     const head =
       columns(name) <= nameWidth ? [`${start}${cell(name, nameWidth)}  ${first}`] : wrapName(start, name, width);
     const rest = columns(name) <= nameWidth ? more : [first, ...more];
-    return [...head, ...rest.map((line) => ' '.repeat(indent) + line)];
+    const sum = terms.flatMap((term) => wrap(term, room - 2).map((line, index) => (index === 0 ? line : `  ${line}`)));
+    return [...head, ...[...rest, ...sum].map((line) => ' '.repeat(indent) + line)];
   });
 }
 
