@@ -226,6 +226,8 @@ export interface RunbookFix extends Pick<TriedFix, 'changes' | 'preconditions' |
   title?: string | undefined;
   /** The objectives that are missed without it, by the forecast or in a drill. */
   misses?: ObjectiveName[];
+  /** Those of them that its own warning still misses afterwards. */
+  fallsShortOf?: ObjectiveName[];
   plainSteps?: PlainStep[];
   /** The rule whose plain steps make this fix too. */
   goesWith?: string;

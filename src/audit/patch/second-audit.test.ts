@@ -62,6 +62,12 @@ it('names the outage that a fix leaves', async () => {
   );
 });
 
+it('calls a fix needed for an objective only if it meets that objective', async () => {
+  const describeFix = async (rtoMs: number) => formsOf(await auditStatically({ ...SLOW, objectives: { rtoMs } }))[1];
+  expect(await describeFix(35_000)).toMatch(/\(needed for [^)]*RTO/);
+  expect(await describeFix(23_000)).toMatch(/^(?![^]*\(needed for)[^]*is not enough for [^)]*RTO/);
+});
+
 it('shows a new warning on the page, and keeps the fix that causes it', async () => {
   const result = await auditStatically(STRAY);
   expect(result.runbook?.fixes.map(({ rule, leftOut }) => [rule, leftOut])).toEqual([['no-failsafe', undefined]]);

@@ -126,10 +126,13 @@ function describeFixes(fixes: readonly RunbookFix[], { objectives, runbook }: Au
   // One upgrade is the fix of several known bugs.
   return [...Map.groupBy(leading, ({ changes }) => changes.join()).values()].flatMap(([fix]): Block[] => {
     if (!fix) return [];
-    const { rule, title = rule, misses = [], plainSteps = [], leftOut, notInPatch } = fix;
+    const { rule, title = rule, misses = [], fallsShortOf = [], plainSteps = [], leftOut, notInPatch } = fix;
+    const missed = objectives.filter(({ name }) => misses.includes(name));
+    const { met, open } = Object.groupBy(missed, ({ name }) => (fallsShortOf.includes(name) ? 'open' : 'met'));
     const all = [fix, ...fixes.filter(({ goesWith }) => goesWith === rule)];
     const notes = [
-      misses.length > 0 && `needed for ${listObjectives(objectives.filter(({ name }) => misses.includes(name)))}`,
+      met && `needed for ${listObjectives(met)}`,
+      open && `helps, but is not enough for ${listObjectives(open)}`,
       leftOut !== undefined && `NOT in the script, and not tried: ${leftOut}`,
       notInPatch !== undefined && `not in audit.patch: ${notInPatch}`,
       leftOut === undefined && !fix.isConfirmed && runbook?.run && 'no drill has shown a need for it',

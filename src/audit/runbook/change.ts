@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Warning } from '../../rules/rule.js';
+import { bySeverity, type Warning } from '../../rules/rule.js';
 import type { Operation } from '../../scenario/steps/operations.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { prepareDrill, type Runnable, type Additions } from '../twin/drill-job.js';
@@ -71,8 +71,8 @@ function withShortfalls(made: CombinedFixes['made'], after: readonly Warning[]):
     const { fix, about } = warning;
     const left = after.find((one) => one.about === about);
     if (!fix || !left) return warning;
-    const verdict =
-      left.outageMs === undefined && !left.rulesOut ? 'It is not enough' : 'It does not meet the objective';
+    const rest = bySeverity(left, warning) > 0 ? 'A smaller risk remains' : 'It is not enough';
+    const verdict = left.outageMs === undefined && !left.rulesOut ? rest : 'It does not meet the objective';
     return { ...warning, fix: { ...fix, cost: `${fix.cost} ${verdict}: after the runbook, ${left.text}.` } };
   });
 }

@@ -1,5 +1,6 @@
 import { remarkOf } from '../findings/findings.js';
-import { rankByNeed } from '../plan/forecast.js';
+import type { ObjectiveName } from '../../rules/weigh/standard.js';
+import { forecastMisses, rankByNeed } from '../plan/forecast.js';
 import type { Plan } from '../plan/plan.js';
 import type { Site } from '../../run/rehearsal/script/site.js';
 import { TIMERS } from '../../run/rehearsal/script/values.js';
@@ -25,12 +26,14 @@ export function listFixes(plan: Plan, change: Change, findings: readonly Finding
     const isCalledFor =
       !isConfirmed && !left && !plan.warnings.some(({ about, isGuess }) => about === rule && !isGuess);
     const { changes, preconditions, cost } = fix;
+    const fallsShortOf = left ? forecastShortfall(warning, plan) : listRemainingMisses(warning, plan, change);
     return [
       {
         rule,
         title,
         why: explain(warning, plan),
         misses: [...new Set([...misses, ...listShown(warning)])],
+        ...(fallsShortOf.length > 0 && { fallsShortOf }),
         changes,
         preconditions,
         cost,
@@ -66,6 +69,17 @@ export function listFixes(plan: Plan, change: Change, findings: readonly Finding
     ...leftOut.map(({ warning }) => ({ need: rank(warning), fixes: describe(warning) })),
   ];
   return ranked.toSorted((a, b) => a.need - b.need).flatMap(({ fixes }) => fixes);
+}
+
+/** The objectives that a rule still misses in the files with all fixes. */
+function listRemainingMisses({ about }: Made, plan: Plan, { warningsAfter, standard }: Change): ObjectiveName[] {
+  const left = warningsAfter.filter((one) => one.about === about);
+  return [...new Set(left.flatMap((one) => forecastMisses(one, { ...plan, standard })))];
+}
+
+/** No rule can read a fix that is made by hand, so only its own estimate tells. */
+function forecastShortfall({ fixedOutageMs = 0 }: Made, { standard }: Plan): ObjectiveName[] {
+  return fixedOutageMs > (standard.objectives.rtoMs ?? Infinity) ? ['rto'] : [];
 }
 
 /** All fixes count on a cluster that can fail over. Timers and a watchdog also count on each other, and on the unit. */

@@ -12,7 +12,8 @@ import { describeWorst, objectiveCards } from '../report/words.js';
 import { AuditStore } from '../twin/store.js';
 import { sampleHosts, type HostsVariation } from '../../rules/testing/hosts.js';
 import { expectFixed, type Step, type Steps } from '../../rules/testing/make-fix.js';
-import { drop, replace } from '../../rules/testing/sample.js';
+import type { AuditResult } from '../result.js';
+import { all, drop, replace } from '../../rules/testing/sample.js';
 
 const budget = (selector: object, disruptionsAllowed: number): Budget => ({
   spec: { selector },
@@ -154,13 +155,25 @@ it('has nothing more to fix once a probe stands in for the watchdog', async () =
     rule: 'no-watchdog',
     setup: { probe: { httpGet: undefined, tcpSocket: { port: 8008 } } },
     steps: {
-      "give Patroni's container a liveness probe of `/liveness`, with a `periodSeconds` × `failureThreshold` of 20":
+      "give Patroni's container a liveness probe of `/liveness`, with a `periodSeconds` × `failureThreshold` of 20, and `terminationGracePeriodSeconds: 5` in the probe":
         PROBE,
     },
     // A probe only shortens the time with two primaries, so that warning stays, without a fix.
     audit: async (pods) =>
       (await audit(pods, variation)).plan.warnings.filter(({ about, fix }) => about !== 'no-watchdog' || fix),
   });
+});
+
+it.for([
+  ['a probe', {}],
+  ['no probe of Patroni', { httpGet: undefined, tcpSocket: { port: 8008 } }],
+] as const)('gives asynchronous pods with %s the fix that leaves one primary', async ([, probe]) => {
+  const noWatchdog = replace('mode: required', 'mode: off');
+  const findState = ({ objectives }: AuditResult) => objectives.find(({ name }) => name === 'one-primary')?.state;
+  const before = (await audit({ probe }, { change: all(noWatchdog, drop('synchronous_mode')) })).result;
+  const after = (await audit({ probe }, { change: all(noWatchdog, drop('synchronous_mode_strict')) })).result;
+  expect(before.runbook?.fixes[0]).toMatchObject({ misses: ['one-primary'], changes: ['`synchronous_mode: true`'] });
+  expect([findState(before), findState(after)]).toEqual(['missed', 'unknown']);
 });
 
 it('does not forecast that pods meet an RTO, since their Services are not read', async () => {
@@ -190,6 +203,7 @@ it('gives no command for pods, and no advice to replace pods without a warning o
 
 it.for([
   ['a probe of /liveness', {}, /until the liveness probe has ended it, within 80 s$/, undefined],
+  ['a probe with its own grace period', { terminationGracePeriodSeconds: 5 }, /within 55 s$/, undefined],
   [
     "a probe of Patroni's port",
     { httpGet: undefined, tcpSocket: { port: 8008 } },

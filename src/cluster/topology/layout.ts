@@ -67,7 +67,12 @@ const podSchema = z.strictObject({
   losesData: z.boolean().describe('Its data directory ends with the pod, as on an emptyDir.'),
   gracePeriodMs: z.int().min(0),
   liveness: z
-    .strictObject({ afterMs: z.int().min(0), needsPostgres: z.boolean(), asksPatroni: z.boolean().optional() })
+    .strictObject({
+      afterMs: z.int().min(0),
+      needsPostgres: z.boolean(),
+      asksPatroni: z.boolean().optional(),
+      gracePeriodMs: z.int().min(0).optional().describe("The probe's own, in place of the pod's."),
+    })
     .optional()
     .describe(
       'How long its liveness probe may fail, whether it fails while PostgreSQL does not serve, and whether it asks `/liveness`.',

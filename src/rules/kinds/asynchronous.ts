@@ -1,7 +1,7 @@
 import { parseBoolean } from '../../cluster/components/patroni/values.js';
 import { setDynamic } from '../../cluster/source/edit.js';
 import { parameterOf, type Files } from '../../deployment/files.js';
-import { caveat, requirement, type Precondition } from '../../deployment/fix.js';
+import { caveat, requirement, type Fix, type Precondition } from '../../deployment/fix.js';
 import { plural } from '../../core/units.js';
 import { type Problem, type Subject, fileRule } from '../rule.js';
 import { describeSkipping, listCommitEdits } from './skipping-commits.js';
@@ -16,20 +16,13 @@ export const asynchronous: Problem = {
   name: 'asynchronous',
   warn: (subject) => {
     const { configuration, promises, objectives, files } = subject;
-    const { patroni, commitsWait, skippingCommits = [], isStandbyCluster } = configuration;
+    const { patroni, commitsWait, isStandbyCluster } = configuration;
     if (promises.keepsWrites || isStandbyCluster) return undefined;
-    const hasNames = files?.nodes.some((node) => parameterOf(files, node, STANDBY_NAMES));
-    const isManual = commitsWait !== false && hasNames;
+    const isManual = commitsWait !== false && hasStandbyNames(files);
     const waitsForAll = files?.nodes.every((node) => {
       const { needed, eligible } = countStandbys(files, node) ?? {};
       return needed === files.nodes.length - 1 && eligible === needed;
     });
-    // Strict mode has no effect until synchronous mode is on.
-    const isStrict = files && parseBoolean(files.dynamic['synchronous_mode_strict']) === true;
-    const edits = [
-      ...(patroni.synchronousMode ? [] : [setDynamic('synchronous_mode', true)]),
-      ...(commitsWait === false ? listCommitEdits(skippingCommits) : []),
-    ];
     return {
       title: 'A failover can lose acknowledged writes',
       severity: 'data-loss',
@@ -47,20 +40,38 @@ export const asynchronous: Problem = {
         },
       ],
       rulesOut: objectives.rpoMs === 0 ? 'rpo' : undefined,
-      fix: {
-        edits,
-        preconditions: [
-          caveat(SYNCHRONOUS_MODE.needs),
-          ...(isStrict ? [requireTwoReplicas(files)] : []),
-          // A node's own synchronous_commit is in force at its restart, and synchronous_mode only after edit-config.
-          ...(hasNames && commitsWait === false ? [requirement(`The standbys in ${STANDBY_NAMES} stream.`)] : []),
-        ],
-        isTrade: true,
-        cost: SYNCHRONOUS_MODE.costs,
-      },
+      fix: turnOnSynchronousMode(subject),
     };
   },
 };
+
+/** The fix after which every commit waits for a standby that Patroni has chosen. */
+export function turnOnSynchronousMode({ configuration, files }: Subject): Fix {
+  const { patroni, commitsWait, skippingCommits = [] } = configuration;
+  // Strict mode has no effect until synchronous mode is on.
+  const isStrict = files && parseBoolean(files.dynamic['synchronous_mode_strict']) === true;
+  const edits = [
+    ...(patroni.synchronousMode ? [] : [setDynamic('synchronous_mode', true)]),
+    ...(commitsWait === false ? listCommitEdits(skippingCommits) : []),
+  ];
+  return {
+    edits,
+    preconditions: [
+      caveat(SYNCHRONOUS_MODE.needs),
+      ...(isStrict ? [requireTwoReplicas(files)] : []),
+      // A node's own synchronous_commit is in force at its restart, and synchronous_mode only after edit-config.
+      ...(hasStandbyNames(files) && commitsWait === false
+        ? [requirement(`The standbys in ${STANDBY_NAMES} stream.`)]
+        : []),
+    ],
+    isTrade: true,
+    cost: SYNCHRONOUS_MODE.costs,
+  };
+}
+
+function hasStandbyNames(files: Files | undefined): boolean {
+  return files?.nodes.some((node) => parameterOf(files, node, STANDBY_NAMES)) ?? false;
+}
 
 /** Where the nodes are known, `strict-two-nodes` keeps strict mode from a cluster with fewer. */
 function requireTwoReplicas({ deployment }: Files): Precondition {

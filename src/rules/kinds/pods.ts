@@ -95,12 +95,17 @@ export function fenceInPods(files: Files, ttlMs: number): { afterMs?: number; re
   const pods = inPods(files).filter(({ mayLead }) => mayLead);
   if (pods.every(({ pod }) => pod.liveness?.asksPatroni)) {
     // /liveness fails once the last loop is ttl ago, and the kubelet then waits for a Patroni that does not stop.
-    const afterMs = ttlMs + Math.max(0, ...pods.map(({ pod }) => (pod.liveness?.afterMs ?? 0) + pod.gracePeriodMs));
+    const afterMs =
+      ttlMs +
+      Math.max(
+        0,
+        ...pods.map(({ pod }) => (pod.liveness?.afterMs ?? 0) + (pod.liveness?.gracePeriodMs ?? pod.gracePeriodMs)),
+      );
     const whyNoFix = 'A watchdog in a pod would reset the whole node, and the probe that takes its place is there.';
     return { afterMs, remedy: { whyNoFix } };
   }
   const fix = fixOf(
-    `give Patroni's container a liveness probe of \`/liveness\`, with a \`periodSeconds\` × \`failureThreshold\` of ${ttlMs / 1000}`,
+    `give Patroni's container a liveness probe of \`/liveness\`, with a \`periodSeconds\` × \`failureThreshold\` of ${ttlMs / 1000}, and \`terminationGracePeriodSeconds: 5\` in the probe`,
     `${ROLLS} The probe only shortens the time with two primaries. When it fails, PostgreSQL restarts with the container.`,
     ...replacing(files),
   );

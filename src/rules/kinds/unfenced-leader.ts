@@ -6,6 +6,7 @@ import type { Fix } from '../../deployment/fix.js';
 import { sparesPostgres, usesWatchdog } from '../../cluster/topology/twin/unit.js';
 import { formatBound } from '../../core/units.js';
 import type { Found, Problem, Subject } from '../rule.js';
+import { turnOnSynchronousMode } from './asynchronous.js';
 import { fenceInPods } from './pods.js';
 import { describeDevices, isWithoutPassedDevice, withoutDriver } from './units.js';
 import { getProcedure } from '../../cluster/procedures/registry.js';
@@ -24,7 +25,8 @@ const IN_CONTAINERS =
 
 const MODE: Edit & { of: 'node' } = { of: 'node', path: ['watchdog', 'mode'], value: 'required' };
 
-function warn({ configuration, promises, files }: Subject): Found | undefined {
+function warn(subject: Subject): Found | undefined {
+  const { configuration, promises, files } = subject;
   const { hasWatchdog, isStandbyCluster, patroni } = configuration;
   if (hasWatchdog || isStandbyCluster) return undefined;
   const unfenced = files?.nodes.filter(({ mayLead, watchdog }) => mayLead && watchdog && !usesWatchdog(watchdog)) ?? [];
@@ -62,7 +64,8 @@ function warn({ configuration, promises, files }: Subject): Found | undefined {
         ...((splits === false || promises.sessionHangMs === 0) && { isExpected: false }),
       },
     ],
-    ...(inPods?.remedy ??
+    // A probe only shortens the time in which two primaries take writes.
+    ...((inPods && splits ? { fix: turnOnSynchronousMode(subject) } : inPods?.remedy) ??
       (isInContainers
         ? { whyNoFix: IN_CONTAINERS }
         : {

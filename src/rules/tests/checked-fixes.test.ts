@@ -9,6 +9,7 @@ import { loadToRun } from '../../scenario/file/to-run.js';
 import { judge } from '../../verdict/judge/judge.js';
 import { leaderKill } from '../../verdict/judge/testing/cases.js';
 import { judgeNamed } from '../../verdict/judge/testing/judge-named.js';
+import { timeOutage } from '../../verdict/judge/testing/timed-outage.js';
 import { findForegone } from '../../verdict/report/result/before-run.js';
 import { above, all, drop, replace, writeCluster, type Change } from '../testing/sample.js';
 
@@ -31,6 +32,15 @@ describe('a fix beside --set', () => {
     expect([fix?.edits, fix?.apply, others]).toEqual([undefined, undefined, []]);
   });
 
+  it('says the same after a run has measured the miss', async () => {
+    const events = timeOutage({ config: { patroni: { ttlMs: 60_000 } }, keyGone: 60_000 }).events();
+    const [cause] = judgeNamed(await prepare(all(), { rtoMs: 45_000, set: ['ttl=60'] }), events).causes ?? [];
+    expect(cause?.explanation).toContain('in place of your 20');
+    expect(cause?.fixes?.map(({ edits, apply, set }) => [edits, apply, set])).toEqual([
+      [undefined, undefined, ['ttl=20']],
+    ]);
+  });
+
   it('still changes files that miss the limit by themselves', async () => {
     const [fix] = await listFixes(replace('ttl: 20', 'ttl: 90'), { rtoMs: 45_000, set: ['ttl=60'] });
     expect(fix?.edits).toMatchObject([{ path: ['ttl'] }]);
@@ -49,6 +59,12 @@ describe('a fix beside --set', () => {
     });
     await fc.assert(property, { seed: 5, numRuns: 10 });
   });
+});
+
+it('asks for no three members of etcd in a cluster that has them', () => {
+  const { scenario, events } = readStoredRun('causes/two-of-three-hosts-off');
+  const { remedy } = judge(scenarioSchema.parse(scenario), events).causes?.[0] ?? {};
+  expect(remedy).toMatch(/^(?!.*three).*Bring members/);
 });
 
 describe('a setting that Patroni ignores', () => {

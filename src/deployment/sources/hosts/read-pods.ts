@@ -87,6 +87,7 @@ export function describePods(patronis: readonly PodPatroni[], budgets: readonly 
         liveness: {
           afterMs: 1000 * probe.periodSeconds * probe.failureThreshold,
           needsPostgres,
+          ...(probe.terminationGracePeriodSeconds && { gracePeriodMs: 1000 * probe.terminationGracePeriodSeconds }),
           ...(asked.includes('/liveness') && { asksPatroni: true }),
         },
       }),

@@ -35,6 +35,7 @@ export interface Container {
 interface Probe {
   periodSeconds: number;
   failureThreshold: number;
+  terminationGracePeriodSeconds?: number;
   httpGet?: { path: string; port: number | string };
   tcpSocket?: { port: number | string };
   grpc?: { port: number };
