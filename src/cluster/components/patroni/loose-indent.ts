@@ -35,10 +35,15 @@ function parse(text: string): Parsed {
 
 /** Indents the last value in quotes or brackets that begins before the first error. */
 function indented({ text, document, errors }: Parsed): string {
+  const errorAt = errors[0]?.pos[0] ?? 0;
+  // PyYAML also takes the | or > of a value from the next line, at the indentation of its key.
+  const isBelowKey = /(?:^|\n)( *)\S.*: *\n\1$/.test(text.slice(0, errorAt));
+  if (/^[|>][-+\d]*\s/.test(text.slice(errorAt)) && isBelowKey)
+    return `${text.slice(0, errorAt)} ${text.slice(errorAt)}`;
   let start = text.length;
   visit(document, (_key, node) => {
     if (!((isCollection(node) && node.flow) || (isScalar(node) && node.type?.startsWith('QUOTE')))) return undefined;
-    if (node.range && node.range[0] < (errors[0]?.pos[0] ?? 0)) start = node.range[0];
+    if (node.range && node.range[0] < errorAt) start = node.range[0];
     return visit.SKIP;
   });
   const value = firstValue(text.slice(start));

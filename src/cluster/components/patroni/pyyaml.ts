@@ -3,6 +3,7 @@ import { firstLine, UsageError } from '../../../core/errors.js';
 import { excessOfValue } from '../../../core/yaml/limits.js';
 import { refusal, type Position } from '../../../core/yaml/source.js';
 import { parseLoosely } from './loose-indent.js';
+import { listRefusals } from './pyyaml-refusals.js';
 
 /** A text as Patroni's parser reads it. */
 interface PyYaml {
@@ -19,11 +20,18 @@ interface Located {
   children?: ReadonlyMap<string, Located>;
 }
 
+/** As `parsePyYaml`, for a file that Patroni has to load. It also refuses the valid YAML on which PyYAML fails. */
+export function parsePatroniYaml(file: string, written: string): PyYaml {
+  // YAML 1.1 has three more line breaks.
+  return parsePyYaml(file, written.replaceAll(/[\u0085\u2028\u2029]/g, '\n'), listRefusals);
+}
+
 /**
- * Parses YAML by PyYAML's rules: its subset of YAML 1.1, merge keys, and the last of two equal keys.
+ * Parses YAML by PyYAML's rules: its subset of YAML 1.1, merge keys, and the last of two equal keys. It accepts more than
+ * PyYAML does, as Go's parser in etcd and vip-manager does, and so that a broken patroni.yml is still recognised.
  * @throws UsageError `IMPORT_PATRONI` with `file:line:column`.
  */
-export function parsePyYaml(file: string, written: string): PyYaml {
+export function parsePyYaml(file: string, written: string, listMore: typeof listRefusals = () => []): PyYaml {
   const { text, document, errors, excess } = parseLoosely(written);
   const lines = new LineCounter();
   for (const { index } of text.matchAll(/^/gm)) lines.addNewLine(index);
@@ -36,6 +44,8 @@ export function parsePyYaml(file: string, written: string): PyYaml {
   };
   if (excess) refuse(excess.offset, excess.message);
   const error = errors[0];
+  const [refused] = listMore(text, document).toSorted((a, b) => a.offset - b.offset);
+  if (refused && refused.offset <= (error?.pos[1] ?? Infinity)) refuse(refused.offset, refused.message);
   if (error?.code === 'MULTIPLE_DOCS') refuse(error.pos[0], 'expected one YAML document, got another one');
   // What follows a colon in the parser's message is the user's text, which may be a password.
   if (error) refuse(error.pos[0], `expected valid YAML, got: ${firstLine(error.message).replace(/(?<=\w): .*/, '')}`);

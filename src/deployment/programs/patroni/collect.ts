@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/errors.js';
-import { readUserText } from '../../../core/user-text.js';
+import { readProgramFile } from '../../../core/user-text.js';
 import type { LooseFiles } from '../../program-kind.js';
 import type { Launch, SourceFile } from '../../../cluster/source/source.js';
 import { nodesIn } from './directory.js';
@@ -37,7 +37,7 @@ export async function collectPatroni({ paths, envFiles, fileSystem }: LooseFiles
 
 async function readGroup(given: string | readonly string[]): Promise<SourceFile[]> {
   const paths = typeof given === 'string' ? await listFiles(given) : given;
-  return Promise.all(paths.map(async (path) => ({ path, text: await readUserText(path, 'a patroni.yml') })));
+  return Promise.all(paths.map(async (path) => ({ path, ...(await readProgramFile(path, 'a patroni.yml')) })));
 }
 
 async function listFiles(path: string): Promise<string[]> {

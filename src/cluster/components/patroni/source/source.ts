@@ -1,7 +1,9 @@
+import { isUtf8 } from 'node:buffer';
 import { patched, valueAt } from '../node-config.js';
-import { parsePyYaml } from '../pyyaml.js';
+import { parsePatroniYaml } from '../pyyaml.js';
 import { scalarText, sectionOf } from '../values.js';
 import { UsageError } from '../../../../core/errors.js';
+import { encodingError, REPLACEMENT } from '../../../../core/user-text.js';
 import { variablesOf, type EnvEntry } from '../../../source/env-file.js';
 import { PATRONI_FILE, refuseForeignFile, adviseOnTemplate } from '../../../source/foreign-files.js';
 import { locateLine, type SourceFile } from '../../../source/source.js';
@@ -111,7 +113,19 @@ export function parse(file: SourceFile | Text, env: readonly EnvEntry[]): Return
   }
 }
 
-function parseFilled({ path, text, renderedBy }: SourceFile, filled: string) {
+/** Returns a file's text with its variables filled in, and with plain words in place of unknown values. */
+export function prepareText(file: SourceFile, env: readonly EnvEntry[]): string {
+  return maskUnknown(file, fillIn(file.text, variablesOf(env)));
+}
+
+function maskUnknown({ renderedBy }: SourceFile, filled: string): string {
+  return maskPlaceholders(renderedBy ? filled.replaceAll(UNKNOWN_LINE, '') : filled);
+}
+
+function parseFilled(file: SourceFile, filled: string) {
+  const { path, text, bytes } = file;
+  if (bytes && !isUtf8(bytes) && text.includes(REPLACEMENT))
+    throw encodingError({ path, what: 'a patroni.yml', before: text.slice(0, text.indexOf(REPLACEMENT)) }, 'LATIN1');
   refuseForeignFile(text, path, PATRONI_FILE, INVALID.code);
   refuseStatements(text, path, INVALID.code, adviseOnTemplate(text, PATRONI_FILE));
   const trap = findTrap(filled, TRAPS);
@@ -120,6 +134,6 @@ function parseFilled({ path, text, renderedBy }: SourceFile, filled: string) {
       ...INVALID,
       advises: TRAPS.some(([, message]) => message === trap.message) ? ['--env-file'] : [],
     });
-  const parsed = parsePyYaml(path, maskPlaceholders(renderedBy ? filled.replaceAll(UNKNOWN_LINE, '') : filled));
+  const parsed = parsePatroniYaml(path, maskUnknown(file, filled));
   return { ...parsed, values: sectionOf(unmask(parsed.value)) };
 }
