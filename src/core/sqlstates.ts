@@ -23,3 +23,12 @@ export function refusesPassword({ code, message = '' }: { code?: string; message
   if (code === PROTOCOL_VIOLATION) return /authentication failed|no such user/i.test(message);
   return code === INVALID_PASSWORD;
 }
+
+/** Whether an error is of the class invalid_authorization_specification. No further attempt changes that answer. */
+export function isRefusedLogin(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && /^28\w{3}$/.test(String(error.code));
+}
+
+/** The same refusals as PostgreSQL logs them (src/backend/libpq/auth.c, utils/init/miscinit.c). */
+export const LOGIN_REFUSED =
+  /authentication failed for user|no pg_hba\.conf entry|pg_hba\.conf rejects|role "[^"]*" (?:does not exist|is not permitted to log in)/;

@@ -29,6 +29,8 @@ export interface WaitOptions {
   signal?: AbortSignal | undefined;
   /** Text appended to the timeout message, for example the last log lines. */
   onTimeout?: () => Promise<string> | string;
+  /** Whether an error of the check decides the wait, once it has been repeated for 2 s. The wait then gives up. */
+  isDeciding?: (error: unknown) => boolean;
   /** What the user can do after a timeout. */
   hint?: string;
 }
@@ -36,15 +38,17 @@ export interface WaitOptions {
 /** Result of checking a condition: done with a value, or what the check saw instead. */
 export type Seen<T> = { done: true; value: T } | { done: false; saw: string };
 
-/** A wait has given up. */
+const REPEATED_MS = 2000;
+
+/** A wait has given up. Its `cause` is the error that has decided it before its deadline, if one has. */
 export class WaitTimeout extends EnvironmentError {
   constructor(
     message: string,
     /** What its last look found. */
     readonly saw: string,
-    hint?: string,
+    { hint, cause }: { hint?: string | undefined; cause?: unknown } = {},
   ) {
-    super(message, { code: 'WAIT_TIMEOUT', hint });
+    super(message, { code: 'WAIT_TIMEOUT', hint, cause });
   }
 }
 
@@ -62,23 +66,28 @@ async function poll<T>(check: () => Promise<Seen<T>> | Seen<T>, options: WaitOpt
   const { what, timeoutMs, intervalMs = 100, signal } = options;
   const startedAt = performance.now();
   let saw = 'nothing';
+  let deciding: { error: unknown; sinceMs: number } | undefined;
   for (;;) {
     signal?.throwIfAborted();
     try {
       const seen = await check();
       if (seen.done) return seen.value;
       saw = seen.saw;
+      deciding = undefined;
     } catch (error) {
       if (error instanceof NotPossibleError) throw error;
       saw = messageOf(error);
+      deciding = options.isDeciding?.(error) ? { error, sinceMs: deciding?.sinceMs ?? performance.now() } : undefined;
     }
     wait.saw = saw;
+    if (deciding && performance.now() - deciding.sinceMs >= REPEATED_MS)
+      throw new WaitTimeout(`gave up waiting for ${what}: ${saw}`, saw, { cause: deciding.error });
     if (performance.now() - startedAt >= timeoutMs) break;
     await sleep(intervalMs, signal);
   }
   const extra = (await options.onTimeout?.()) ?? '';
   const message = `waited ${(timeoutMs / 1000).toFixed(0)} s for ${what}, last saw: ${saw}`;
-  throw new WaitTimeout(extra === '' ? message : `${message}\n${extra}`, saw, options.hint);
+  throw new WaitTimeout(extra === '' ? message : `${message}\n${extra}`, saw, { hint: options.hint });
 }
 
 /**

@@ -21,4 +21,6 @@ export interface FinalRead extends Base {
    */
   settings?: { [name: string]: string };
   message?: string;
+  /** PostgreSQL has refused the login, with `message`. */
+  isRefused?: true;
 }

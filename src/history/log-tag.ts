@@ -23,6 +23,7 @@ export type LogTag =
   | 'wal-removed'
   | 'wal-ahead'
   | 'slot-missing'
+  | 'login-refused'
   | 'data-unusable'
   | 'data-damaged'
   | 'dcs-error'

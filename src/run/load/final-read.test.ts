@@ -117,6 +117,15 @@ it('waits for a member that starts, and tries one that is known to be down only 
   expect(members.down.logins).toHaveLength(1);
 });
 
+it('gives up early on a member that refuses the login, and records its words', async () => {
+  simulateTime();
+  const members = { db1: await startNode() };
+  members.db1.login = { code: '28P01', message: 'password authentication failed for user "postgres"' };
+  const beganMs = performance.now();
+  expect(await read(members)).toMatchObject([{ ok: false, isRefused: true, message: members.db1.login.message }]);
+  expect(performance.now() - beganMs).toBeLessThan(3000);
+});
+
 it('waits long for a large ledger, but not for ever', async () => {
   simulateTime();
   const members = { frozen: await startNode({}, { [SELECT_RUNS]: 'hang' }), slow: await startNode() };

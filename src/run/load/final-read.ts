@@ -1,6 +1,7 @@
 import { timeout } from '../../core/timeouts.js';
 import { messageOf } from '../../core/errors.js';
-import { retry } from '../../core/wait.js';
+import { isRefusedLogin } from '../../core/sqlstates.js';
+import { waitFor, WaitTimeout } from '../../core/wait.js';
 import type { Clock } from '../../core/clock.js';
 import type { NewEvent, RecordEvent } from '../../history/events.js';
 import type { PassThroughSettings } from '../../cluster/components/settings.js';
@@ -67,7 +68,9 @@ async function readMember(
   let session: Session | null = null;
   try {
     const open = () => Session.open({ ...withPatience(target), statementTimeoutMs: timeout('finalRead') });
-    session = await (isDown ? open() : retry(`a session on ${node} for its last read`, open));
+    const what = `a session on ${node} for its last read`;
+    const limits = { what, timeoutMs: timeout('answer'), intervalMs: 200, isDeciding: isRefusedLogin };
+    session = await (isDown ? open() : waitFor(async () => ({ done: true, value: await open() }), limits));
     const ask = <R extends object>(name: string, text: string) =>
       (session as Session).query<R>({ name, text, values: [] });
     const [counts] = await ask<CountRow>('counts', SELECT_COUNTS);
@@ -89,7 +92,13 @@ async function readMember(
       ...settings,
     };
   } catch (error) {
-    return { ...base(), ok: false, message: messageOf(error) };
+    const refusal = [error instanceof WaitTimeout ? error.cause : error].find(isRefusedLogin);
+    return {
+      ...base(),
+      ok: false,
+      message: messageOf(refusal ?? error),
+      ...(refusal !== undefined && { isRefused: true }),
+    };
   } finally {
     session?.drop();
   }

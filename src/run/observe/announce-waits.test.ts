@@ -59,6 +59,14 @@ it('does not let several short waits add up to a long silence', async () => {
   expect(told.map(({ what }) => what)).toEqual(['two', 'four']);
 });
 
+it('does not name the phase in the moment between two waits', async () => {
+  const told = await listen(async () => {
+    await within(sleep(35_000), 'the first', 60_000);
+    await within(sleep(5000), 'the second', 60_000);
+  });
+  expect(told.map(({ what }) => what)).toEqual(['the first', 'the second']);
+});
+
 it('says nothing while steps follow each other, or after the run', async () => {
   const told = await listen(async (record) => {
     for (let step = 0; step < 5; step += 1) await pollInVain(10_000).then(() => record({ kind: 'step' }));

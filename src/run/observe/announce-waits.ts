@@ -29,6 +29,7 @@ export async function announceWaits<T>(
   const open: OpenWaits = new Map();
   let ofPhase: [Wait, number] = [{ what: 'the checks before the start' }, performance.now()];
   let spokeMs = performance.now();
+  let namedMs = -Infinity;
   let announced: Wait | undefined;
   run.recorder.subscribe((event) => {
     if (event.kind === 'phase') ofPhase = [{ what: OF_PHASE[event.phase] }, performance.now()];
@@ -36,9 +37,12 @@ export async function announceWaits<T>(
   });
   const timer = setInterval(() => {
     const nowMs = performance.now();
-    const [wait, beganMs] = [...open].findLast(([, ms]) => nowMs - ms >= LEAST_AGE_MS) ?? ofPhase;
-    const dueMs = Math.max(spokeMs + (wait === announced ? REPEAT_MS : SILENCE_MS), beganMs + LEAST_AGE_MS);
-    if (nowMs < dueMs) return;
+    const named = [...open].findLast(([, ms]) => nowMs - ms >= LEAST_AGE_MS);
+    if (named) namedMs = nowMs;
+    const [wait, beganMs] = named ?? ofPhase;
+    // The next wait may be about to get its name.
+    if (!named && nowMs - Math.max(namedMs, beganMs) <= LEAST_AGE_MS + LOOK_MS) return;
+    if (nowMs - spokeMs < (wait === announced ? REPEAT_MS : SILENCE_MS)) return;
     [announced, spokeMs] = [wait, nowMs];
     const { t, ...source } = stamp(run, 'runner');
     run.record({ kind: 'waiting', t, ...source, fromMs: t - (nowMs - beganMs), ...wait });

@@ -38,6 +38,11 @@ describe('what a log line means', () => {
     ['INFO: Local failover in the current site east is possible, while my site is west', 'holdup'],
     ['INFO: My (patroni2) wal position moved since last heart beat loop, 8 seconds until leader race', 'holdup'],
     ['INFO: pg_rewind is not possible: use_pg_rewind is not enabled in Patroni configuration', null],
+    [
+      'FATAL:  could not connect to the primary server: connection to server at "db1" (10.0.0.1), port 5432 failed: FATAL:  password authentication failed for user "repl"',
+      'login-refused',
+    ],
+    ['FATAL:  password authentication failed for user "app"', null],
     ['ERROR:  could not start WAL streaming: ERROR:  replication slot "analytics" does not exist', 'slot-missing'],
     ['INFO: data dir for the cluster is not empty, but system ID is invalid; consider doing', 'data-unusable'],
   ])('%s', (line, tag) => {

@@ -1,3 +1,4 @@
+import { LOGIN_REFUSED } from '../../core/sqlstates.js';
 import { DCS_MODELS } from '../../cluster/components/dcs-models.js';
 import type { LogTag } from '../../history/events.js';
 import { HOLDUP_LINES } from '../../history/holdup-lines.js';
@@ -36,6 +37,7 @@ const TAGS: readonly [LogTag, RegExp][] = [
   // Since 14.25, 15.20, 16.16, 17.12 and 18.7, the receiver finds a gap of up to one segment by itself.
   ['wal-ahead', /ahead of the upstream server's flush position/],
   ['slot-missing', /could not start WAL streaming: .*replication slot .* does not exist/],
+  ['login-refused', new RegExp(`could not connect to the primary server: .*(${LOGIN_REFUSED.source})`)],
   ['data-unusable', /but system ID is invalid|system ID mismatch, node/],
   ['data-damaged', /could not locate a valid checkpoint record|WAL contains references to invalid pages/],
   ['data-damaged', /invalid page in block|contains unexpected zero page|could not read blocks? .* read only \d+ of/],

@@ -252,5 +252,6 @@ const REPEATING = new Set<string>([
   'wal-removed',
   'wal-ahead',
   'slot-missing',
+  'login-refused',
   'data-damaged',
 ]);

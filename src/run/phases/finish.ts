@@ -10,9 +10,14 @@ import type { UnderLoad } from './start-load.js';
 export async function drain(run: RunState, { stack, workload, waits }: UnderLoad, isWhole: boolean): Promise<string[]> {
   await workload.drain();
   // These have had all the time of the recovery.
-  const down = isWhole ? [] : [...run.view.silentNodes];
+  const down = isWhole ? [] : [...run.view.silentNodes, ...(await listFailing(run))];
   await withoutApplyDelay(run.options.settings, stack.targets, () => awaitCaughtUp(stack.targets, waits, down));
   return down;
+}
+
+async function listFailing({ options, recorder }: RunState): Promise<string[]> {
+  const { listFailingReplicas } = await import('../../verdict/checks/failed-already.js');
+  return listFailingReplicas(options.scenario, recorder.events);
 }
 
 /** Records the ledger of every node, and what the faults have left behind. */

@@ -1,4 +1,5 @@
 import type { Clock } from '../../core/clock.js';
+import { isRefusedLogin } from '../../core/sqlstates.js';
 import { timeout, type TimeoutName } from '../../core/timeouts.js';
 import { waitFor, WaitTimeout, type Seen } from '../../core/wait.js';
 import type { RecordEvent } from '../../history/events.js';
@@ -71,7 +72,13 @@ export async function awaitCondition(
     return seen;
   };
   try {
-    const { reached, saw } = await waitFor(look, { what: CONDITIONS[what], timeoutMs, signal, intervalMs: 50 });
+    const { reached, saw } = await waitFor(look, {
+      what: CONDITIONS[what],
+      timeoutMs,
+      signal,
+      intervalMs: 50,
+      isDeciding: isRefusedLogin,
+    });
     return done(reached, saw, !reached);
   } catch (error) {
     if (error instanceof WaitTimeout) return done(false, error.saw);

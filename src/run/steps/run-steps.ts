@@ -1,3 +1,4 @@
+import { nameWait } from '../../core/open-waits.js';
 import { sleep } from '../../core/wait.js';
 import type { Injector } from '../../scenario/faults/injector.js';
 import type { Scenario, Step } from '../../scenario/file/schema.js';
@@ -88,8 +89,10 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       const before = now(context);
       [last, changedMs] = [before, before.atMs];
       if (step.repeat) return lengthenFault(step, numbers.get(step), context);
-      const beganMs = await context.injector.inject(step, numbers.get(step), async (targets, canWait) =>
-        context.aimer?.awaitMoment(step, targets, canWait),
+      const beganMs = await context.injector.inject(step, numbers.get(step), (targets, canWait) =>
+        nameWait({ what: 'the worst moment for the fault' }, async () =>
+          context.aimer?.awaitMoment(step, targets, canWait),
+        ),
       );
       const metMs = context.aimer?.findMeetingMs(step);
       track(step, step.id, metMs ?? context.view.lastFaultAt);
@@ -101,7 +104,7 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       return context.actions.heal(what);
     },
     hold: (until) => hold(until, last, context, isBroken),
-    awaitWrites: (mostMs) => awaitWrites(mostMs, context),
+    awaitWrites: (timeoutMs) => nameWait({ what: 'a write', timeoutMs }, () => awaitWrites(timeoutMs, context)),
     skipRest: () => void (rest.isSkipped = true),
   };
   for await (const step of steps) {
@@ -159,7 +162,8 @@ async function hold(
     await context.awaitRecovered();
   } else {
     const heldMs = before.heldFromMs === undefined ? 0 : context.clock.now() - before.heldFromMs;
-    await sleep(Math.max(0, what.ms - heldMs), context.signal);
+    const timeoutMs = Math.max(0, what.ms - heldMs);
+    await nameWait({ what: "the end of the step's hold", timeoutMs }, () => sleep(timeoutMs, context.signal));
   }
 }
 

@@ -19,7 +19,7 @@ export interface Finding extends Omit<Check, 'name' | 'found' | 'isNote'> {
   isMereDelay?: boolean;
   /** Timers or the fault make this failure certain on any machine. */
   isCertain?: boolean;
-  /** Absent: load explains the failure only if a stall has made a timer of Patroni fire. */
+  /** Absent: load explains a failure only if a stall has made a timer of Patroni fire, and an undecided finding only at its evidence. */
   delay?: Delay;
 }
 
@@ -145,9 +145,9 @@ export function inconclusive(expected: string, measured: string, reason: string,
 export function leaderUnread({ leadership, facts }: Analysis): string {
   if (endedUnread(facts)) return 'the run ended before its rows were read';
   const { after } = leadership;
-  return after === null
-    ? 'no leader was seen at the end, so no rows could be compared'
-    : `${after}, the leader at the end, could not be read`;
+  if (after === null) return 'no leader was seen at the end, so no rows could be compared';
+  const { isRefused, message } = facts.finalReads.findLast(({ node }) => node === after) ?? {};
+  return `${after}, the leader at the end, could not be read${isRefused ? `: “${message}”` : ''}`;
 }
 
 /** What a check counts. `noun` is in the singular: "failed write". */

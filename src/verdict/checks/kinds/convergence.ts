@@ -2,10 +2,11 @@ import { hazardOfAbsence } from '../../measure/cluster/known-hazards.js';
 import type { FinalRead } from '../../../history/events.js';
 import type { Analysis } from '../../measure/analysis.js';
 import type { Facts } from '../../measure/events/facts.js';
+import { firstIds } from '../../measure/events/first-ids.js';
 import { hits } from '../../measure/events/injections.js';
 import { finalReadOf } from '../../measure/writes/ledger.js';
 import { countRows, RowDifference } from '../../measure/writes/row-difference.js';
-import { lastingObstacleOf } from '../../measure/rejoin/stuck-node.js';
+import { lastingObstacleOf, listStuckNodes } from '../../measure/rejoin/stuck-node.js';
 import { findTwinTimeline, type TwinTimeline } from '../../measure/rejoin/twin-timelines.js';
 import { waitedInVain } from '../../measure/events/waits.js';
 import { defineCheck, fail, inconclusive, leaderUnread, pass, type Finding } from '../check.js';
@@ -56,7 +57,7 @@ export const convergence = defineCheck({
   judge: (analysis) => {
     const { facts, ledger } = analysis;
     const { truth } = ledger;
-    if (!truth) return inconclusive(EXPECTED, '–', leaderUnread(analysis));
+    if (!truth) return judgeUnread(analysis);
     if (facts.patroniNodes.length === 0) return inconclusive(EXPECTED, '–', 'the members of the cluster are unknown');
     const twin = findTwinTimeline(analysis);
     if (twin?.isProven) return judgeTwinTimeline(twin);
@@ -123,6 +124,27 @@ export const convergence = defineCheck({
     return pass(expected, `${count}, ${rows} rows, timeline ${truth.timeline ?? '?'}`, [truth.id]);
   },
 });
+
+/** Without the leader's rows, a cluster fails only if it is unhealthy, and a node is stuck or refuses the read. */
+function judgeUnread(analysis: Analysis): Finding {
+  const { facts } = analysis;
+  const unwhole = waitedInVain(facts, 'recovered');
+  const stuck = listStuckNodes(facts).filter((node) => node !== expectedOut(analysis));
+  const refusals = facts.finalReads.filter(({ isRefused }) => isRefused);
+  if (unwhole === '' || stuck.length + refusals.length === 0) {
+    const unread = inconclusive(EXPECTED, '–', leaderUnread(analysis));
+    const lastMs = facts.finalReads.at(-1)?.t;
+    return lastMs === undefined
+      ? unread
+      : { ...unread, delay: { during: [{ fromMs: facts.load.toMs, toMs: lastMs }] } };
+  }
+  const evidence = stuck.flatMap((node) => lastingObstacleOf(facts, node)?.evidence ?? []);
+  const reason = `The cluster did not become healthy${unwhole}.${describeStuck(facts, stuck)}`;
+  return {
+    ...fail(EXPECTED, 'not healthy', reason, [...evidence, ...firstIds(refusals)]),
+    isCertain: stuck.length > 0,
+  };
+}
 
 /** Equal rows in the load's table do not show that two such histories are equal. */
 function judgeTwinTimeline({ timeline, promoted, followers, isProven, evidence }: TwinTimeline): Finding {

@@ -1,4 +1,6 @@
+import { LOGIN_REFUSED } from '../../../core/sqlstates.js';
 import type { LogLine, LogTag, Member } from '../../../history/events.js';
+import { fingerprintError } from '../../../history/log-error.js';
 import type { Facts } from '../events/facts.js';
 import { interruptedRewindIn } from './interrupted-rewind.js';
 import { wouldLogRepair } from './rejoin-means.js';
@@ -24,6 +26,7 @@ const REASONS: Partial<Record<LogTag, string>> = {
   'data-unusable': 'its data directory is incomplete or belongs to another cluster',
   'data-damaged': 'its data is damaged',
   'slot-missing': 'its replication slot does not exist on the leader',
+  'login-refused': 'the leader refuses its login for replication',
 };
 /** PostgreSQL 18 refuses such a slot, also one that was merely idle for too long. */
 const SLOT_LOST = 'the leader has invalidated its replication slot, and keeps no WAL for it';
@@ -32,8 +35,14 @@ const REPAIRS: readonly LogTag[] = ['rewind-start', 'basebackup-start'];
 const AT_WORK: readonly LogTag[] = [...REPAIRS, 'holdup', 'following'];
 export const REPAIRED: readonly LogTag[] = ['rewind-done', 'basebackup-done'];
 
+/** How a cycle of Patroni ends if it cannot query its PostgreSQL, and if all is well (ha.py, _run_cycle). */
+const LACKS_POSTGRESQL = 'Error communicating with PostgreSQL';
+const CYCLE_END = new RegExp(`^(?:${LACKS_POSTGRESQL}|no action)`);
+
 /** Two attempts of a standby, 5 s apart (wal_retrieve_retry_interval). */
 export const RETRIES_MS = 10_000;
+/** A start can fail while the last processes of the old server end, or its port is still in use. */
+const FAILED_STARTS_MS = 30_000;
 /** How long a node that logs no obstacle is given; the default of `rejoin.within`. */
 const WATCHED_MS = 60_000;
 
@@ -56,6 +65,8 @@ export function obstacleOf(facts: Facts, node: string, fromMs: number): Obstacle
     const { reason, evidence, failedMs } = interrupted;
     return { reason, evidence, isLasting: facts.load.toMs - (failedMs ?? Infinity) >= twoAttemptsMs(facts) };
   }
+  const lockout = findLockout(facts, node, fromMs);
+  if (lockout) return lockout;
   const own = all.filter(({ t }) => t >= fromMs);
   const logs = own.slice(own.findLastIndex(({ tag }) => REPAIRED.includes(tag)) + 1);
   const last = logs.findLast(({ tag }) => tag in REASONS);
@@ -79,6 +90,27 @@ export function obstacleOf(facts: Facts, node: string, fromMs: number): Obstacle
 export function lastingObstacleOf(facts: Facts, node: string): Obstacle | null {
   const obstacle = obstacleOf(facts, node, facts.firstFaultMs ?? 0);
   return obstacle?.isLasting ? obstacle : null;
+}
+
+/** A Patroni that has failed to reach its PostgreSQL in every cycle, since that began to refuse a login. */
+function findLockout(facts: Facts, node: string, fromMs: number): Obstacle | null {
+  const failures = facts.decisions.filter((one) => one.node === node && one.message.startsWith(LACKS_POSTGRESQL));
+  const last = facts.decisions.findLast((one) => one.node === node && CYCLE_END.test(one.message));
+  if (!last || last !== failures.at(-1)) return null;
+  const refusals = facts.logMessages.filter(
+    (one) => one.node === node && one.program === 'postgresql' && one.t >= fromMs && LOGIN_REFUSED.test(one.message),
+  );
+  const first = failures.find(({ t }) => t >= (refusals[0]?.t ?? Infinity));
+  const lastRefusalMs = refusals.at(-1)?.t ?? -Infinity;
+  if (!first || Math.min(last.t, lastRefusalMs) < facts.load.toMs - twoAttemptsMs(facts)) return null;
+  const isLasting = last.t - first.t >= twoAttemptsMs(facts);
+  return { reason: 'its Patroni cannot log in to PostgreSQL', evidence: [first.id, last.id], isLasting };
+}
+
+/** The nodes that have met a lasting obstacle since the run last acted on the cluster. */
+export function listStuckNodes(facts: Facts): string[] {
+  const actedMs = Math.max(facts.faults.at(-1)?.t ?? 0, facts.steps.at(-1)?.t ?? 0);
+  return facts.patroniNodes.filter((node) => obstacleOf(facts, node, actedMs)?.isLasting);
 }
 
 function describeRewind(logs: readonly LogLine[], isLogged: boolean, isOff: boolean): string {
@@ -107,12 +139,33 @@ function unloggedObstacle(facts: Facts, node: string, logs: readonly LogLine[], 
   const { id, state = 'running', timeline = Infinity } = last;
   // Between two failed starts, Patroni reports "starting" or "stopped".
   const start = answers.findLast((one) => one.state === 'running' || one.state?.includes('start failed'));
-  if (start && start.state !== 'running') return found('its PostgreSQL does not start', start.id);
+  if (start && start.state !== 'running') {
+    const ranMs = answers.findLast((one) => one.state === 'running')?.t ?? 0;
+    const repairMs = logs.findLast(({ tag }) => REPAIRS.includes(tag))?.t ?? 0;
+    const isLasting = repeatsError(facts, node, Math.max(fromMs, ranMs, repairMs));
+    return { ...found('its PostgreSQL does not start', start.id), isLasting };
+  }
   if (state !== 'running') return found(`Patroni reports it as "${state}"`, id);
   if (last.followsArchive) return null;
   if (last.replicationState === 'in archive recovery') return found('it reads the archive and does not stream', id);
   const current = facts.acks.at(-1)?.timeline ?? 0;
   return timeline < current ? found(`it stayed on timeline ${timeline}, and the leader is on ${current}`, id) : null;
+}
+
+/** Whether the node has logged one error again and again since that time, and still does. */
+function repeatsError(facts: Facts, node: string, fromMs: number): boolean {
+  const errors = facts.logErrors.filter(
+    (one) => one.node === node && one.t >= fromMs && !one.isWarning && one.tag !== 'dcs-error',
+  );
+  const attemptsMs = twoAttemptsMs(facts);
+  return [...Map.groupBy(errors, ({ message }) => fingerprintError(message)).values()].some((same) => {
+    const [firstMs = 0, lastMs = 0] = [same[0]?.t, same.at(-1)?.t];
+    return (
+      same.length > 2 &&
+      lastMs - firstMs >= Math.max(attemptsMs, FAILED_STARTS_MS) &&
+      lastMs > facts.load.toMs - attemptsMs
+    );
+  });
 }
 
 /** Whether a Patroni has stopped answering. On a busy machine, a few polls may time out while it goes on working. */
