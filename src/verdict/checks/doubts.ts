@@ -46,7 +46,10 @@ export function listDoubts(definition: CheckDefinition, finding: Finding, analys
     return [...own, { kind: 'lapse', reason: 'a fault ended before its heal' }];
 
   // A load that is too much for the machine keeps it busy, so a repeat would measure no better.
-  const load = isOpenToLoad && light.length === 0 ? findLoadDoubt(definition, finding, analysis) : null;
+  if (!isOpenToLoad || light.length > 0) return own;
+  // Of the doubts about a pass, load can have caused only those of the measurement.
+  const evidence = own.flatMap((doubt) => (doubt.kind === 'measurement' ? (doubt.evidence ?? finding.evidence) : []));
+  const load = findLoadDoubt(definition, finding.verdict === 'pass' ? { ...finding, evidence } : finding, analysis);
   return load ? [...own, load] : own;
 }
 

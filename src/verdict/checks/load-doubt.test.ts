@@ -235,6 +235,8 @@ it('blames a pause in the writes on the machine if no core was idle, not on the 
 
 describe('what a stall from 10 s to 13 s explains, with a retry_timeout of 3 s', () => {
   const ALL = Infinity;
+  const UNDECIDED = { verdict: 'inconclusive', evidence: [] };
+  const refuseRead = () => beginRun().add({ kind: 'final-read', t: 1, node: 'patroni1', ok: false, isRefused: true });
   const BUSY = { stalls: [], doubtfulSpells: [span(0, 1000)], spells: [], suspensions: [], worst: {} };
 
   function explain({ run = beginRun(), during = span(0, 60_000), neededMs = 0, finding = {}, ...parts }) {
@@ -245,7 +247,14 @@ describe('what a stall from 10 s to 13 s explains, with a retry_timeout of 3 s',
       suspensions: [],
       worst: {},
     };
-    const analysis = { facts: listFacts(run), failovers: [], injections: [], machine, ...parts };
+    const analysis = {
+      facts: listFacts(run),
+      failovers: [],
+      injections: [],
+      leadership: { after: 'patroni1' },
+      machine,
+      ...parts,
+    };
     const failure = { verdict: 'fail', delay: { during: [during], neededMs }, ...finding };
     const doubt = findLoadDoubt({ waitsFor: ['reads'] }, failure, analysis);
     return doubt ? (doubt.explainsMs ?? ALL) : 0;
@@ -284,8 +293,11 @@ describe('what a stall from 10 s to 13 s explains, with a retry_timeout of 3 s',
     ['none of a server that was dropped before', { run: drop(10_000) }, 3000],
     ['none of a server that was dropped much later', { run: drop(18_000) }, 3000],
     ['its length in a run without settings', { run: beginRun().without(({ kind }) => kind === 'config') }, 3000],
-    ['an undecided finding on a busy machine', { finding: { verdict: 'inconclusive' }, machine: BUSY }, ALL],
-    ['no finding that is undecided anyway', { finding: { verdict: 'inconclusive' }, run: demote(13_000) }, 0],
+    ['an undecided finding on a busy machine', { finding: UNDECIDED, machine: BUSY }, ALL],
+    ['none that was measured later', { finding: UNDECIDED, machine: BUSY, during: span(7000, 9000) }, 0],
+    ['none that has measured nothing', { finding: { ...UNDECIDED, delay: undefined }, machine: BUSY }, 0],
+    ['none if the leader refuses the last read', { finding: UNDECIDED, machine: BUSY, run: refuseRead() }, 0],
+    ['no finding that is undecided anyway', { finding: UNDECIDED, run: demote(13_000) }, 0],
   ])('is %s', (_what, given, ms) => {
     expect(explain(given)).toBe(ms);
   });

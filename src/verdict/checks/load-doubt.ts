@@ -1,5 +1,6 @@
 import type { Analysis } from '../measure/analysis.js';
 import type { CheckDefinition, Finding } from './check.js';
+import type { Facts } from '../measure/events/facts.js';
 import { vainWaits } from '../measure/events/waits.js';
 import { isForced } from '../measure/failover/forced.js';
 import type { Doubt } from './result.js';
@@ -16,8 +17,7 @@ const AFTERMATH_MS = 5000;
 export function findLoadDoubt({ waitsFor = [] }: CheckDefinition, finding: Finding, analysis: Analysis): Doubt | null {
   const { facts, machine } = analysis;
   const doubt: Doubt = { kind: 'load', reason: couldNotKeepUp(machine) };
-  // This turns no verdict. It only says that a repeat may measure better.
-  if (finding.verdict !== 'fail') return machine.doubtfulSpells.length > 0 ? doubt : null;
+  if (finding.verdict !== 'fail') return mayHaveSpoiled(finding, analysis) ? doubt : null;
   if (finding.isCertain) return null;
 
   const isAffected = (ms: number): boolean =>
@@ -29,6 +29,28 @@ export function findLoadDoubt({ waitsFor = [] }: CheckDefinition, finding: Findi
   const costMs = measureCostMs(delay, analysis);
   if (costMs === 0 || costMs < (delay.neededMs ?? 0)) return null;
   return { ...doubt, explainsMs: costMs };
+}
+
+/**
+ * Whether the machine was busy when a measurement failed, so that a repeat may decide. A finding without a time lacks
+ * something that no idle machine adds, and no repeat passes if the leader refuses the last read.
+ */
+function mayHaveSpoiled({ evidence, delay }: Finding, { facts, machine, leadership }: Analysis): boolean {
+  if (facts.finalReads.some(({ node, isRefused }) => isRefused && node === leadership.after)) return false;
+  const isBusy = ({ fromMs, toMs }: Interval): boolean =>
+    machine.doubtfulSpells.some((spell) => spell.fromMs <= toMs + AFTERMATH_MS && spell.toMs >= fromMs - AFTERMATH_MS);
+  return (delay?.during ?? findSpan(evidence, facts)).some(isBusy);
+}
+
+/** From the first of these events to the last. Events of other kinds than measurements stand for the whole run. */
+function findSpan(ids: readonly number[], facts: Facts): Interval[] {
+  const { gaps, loopDelays, probes, writes, reads, faults } = facts;
+  const events = [gaps, loopDelays, probes, writes, reads, faults].flatMap((all) =>
+    all.filter(({ id }) => ids.includes(id)),
+  );
+  if (events.length === 0) return ids.length === 0 ? [] : [{ fromMs: 0, toMs: facts.endMs }];
+  const times = events.flatMap((event) => (event.kind === 'gap' ? [event.fromMs, event.t] : event.t));
+  return [{ fromMs: Math.min(...times), toMs: Math.max(...times) }];
 }
 
 /** When a timer of Patroni fired after a stall that had outlasted it. From then on, the run took another course. */

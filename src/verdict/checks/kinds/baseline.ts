@@ -42,11 +42,15 @@ export const baseline = defineCheck({
     const measured = `${(Math.min(share, 1) * 100).toFixed(0)} % for ${formatDuration(lengthMs)}${included}`;
     const expected = expectation(refused);
     const earlier = describeEarlierOutage(analysis);
-    if (earlier !== undefined) return inconclusive(expected, measured, earlier);
+    const delay = { during: [{ fromMs: firstStart, toMs }] };
+    if (earlier !== undefined) return { ...inconclusive(expected, measured, earlier), delay };
     if (lengthMs < LEAST_MS)
       return inconclusive(expected, measured, 'the load before the first fault was too short to mean anything');
     if (share < LEAST_SHARE)
-      return inconclusive(expected, measured, 'the load before the first fault was too light to mean anything');
+      return {
+        ...inconclusive(expected, measured, 'the load before the first fault was too light to mean anything'),
+        delay,
+      };
     const reads = facts.reads.filter(({ startMs }) => startMs < toMs);
     if (reads.length > 0 && !reads.some(({ outcome, t }) => outcome === 'ok' && t <= toMs))
       return inconclusive(expected, measured, 'no read succeeded before the first fault');

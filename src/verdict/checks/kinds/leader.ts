@@ -1,6 +1,7 @@
 import type { Analysis } from '../../measure/analysis.js';
 import { lastLeader } from '../../measure/failover/failovers.js';
 import { sawLeaderKey } from '../../measure/failover/leader.js';
+import { firstIds } from '../../measure/events/first-ids.js';
 import { waitedInVain } from '../../measure/events/waits.js';
 import { defineCheck, fail, inconclusive, pass, type Finding } from '../check.js';
 import { findUnpromoted } from '../../measure/failover/promotion.js';
@@ -58,7 +59,12 @@ export const leader = defineCheck({
     const isOpen =
       after === null || (after === before && !change && leadership.timelineBefore !== leadership.timelineAfter);
     if (isOpen && !sawLeaderKey(analysis) && (['changes', 'stays'].includes(expectation) || winner !== undefined))
-      return inconclusive(expected, `${before} → unknown`, 'the leader key was not seen all the time');
+      return inconclusive(
+        expected,
+        `${before} → unknown`,
+        'the leader key was not seen all the time',
+        firstIds(analysis.facts.gaps),
+      );
     if (winner !== undefined && after !== winner)
       return fail(expected, measured, `${describeLeader(analysis)} The scenario expects ${winner}.`, evidence);
     if (expectation === 'any') return pass(expected, measured, evidence);
