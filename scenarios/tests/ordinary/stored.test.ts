@@ -19,7 +19,7 @@ it.for(stored.map((cell) => [cell.name, cell] as const))('prints the stored resu
   const result = judge(scenario, run.events);
   const commands = await commandsOf(result, await findScenario(cell.scenario));
   const text = renderBriefSummary(result, run.events, { width: 80, color: false, runDir: 'reports', ...commands });
-  if (result.verdict === 'pass') expect(countLines(text)).toBeLessThanOrEqual(14);
+  if (result.verdict === 'pass' && !result.state) expect(countLines(text)).toBeLessThanOrEqual(14);
   // A wrong result says so in its stored text, so that it cannot be accepted unnoticed.
   const differences = listDifferences(cell, result, text, run.probed).map((one) => `WRONG: ${one}\n`);
   await expect([text, ...differences].join('')).toMatchFileSnapshot(`${locateStored(name)}.txt`);

@@ -73,11 +73,12 @@ describe('a failed run', () => {
     expect(result.remedy).toMatch(remedy);
   });
 
-  it.for(['leader-kill', 'leader-network-loss'])('names the timers of %s, and no state', (file) => {
+  it.for(['leader-kill', 'leader-network-loss'])('names the timers of %s, and the state in which they ran', (file) => {
     const result = replay(file, { expect: { writeOutage: '< 10s' } });
     expect(result.causes?.[0]).toMatchObject({ isOfTimers: true });
     expect(result.causes?.[0]?.timeSpent?.[0]).toMatchObject({ timer: 'leader-key', settings: ['ttl 20 s'] });
-    expect(readState(result)).toEqual({});
+    expect(readState(result)).toHaveProperty('leader key', result.leader.before);
+    expect(result.causes[0].state.isAside).toBe(true);
     expect(result.remedy).toMatch(/^No safe timers/);
   });
 
@@ -96,7 +97,7 @@ describe('a failed run', () => {
   });
 
   it.for([
-    ['rewind-lacks-wal', /could not open file/, /`use_slots`.*save the writes .*, and then .*`patronictl reinit`/],
+    ['rewind-lacks-wal', /could not open file/, /save the writes .*, and then .*`patronictl reinit`.*`use_slots`/],
     ['foreign-data', /system ID mismatch/, /^Patroni exits on the data of another cluster[^`]*$/],
   ] as const)('gives the remedy for the node that stays out in %s', ([name, cause, remedy]) => {
     const result = replay(`causes/${name}`);
@@ -533,7 +534,6 @@ describe('the result on a terminal', () => {
     'base-conf-deleted',
     'both-nodes-promote',
     'hba-rewritten',
-    'no-candidate-healed-early',
     'repository-dies-with-leader',
     'stale-history-file',
     'switchover-to-async',
@@ -541,6 +541,12 @@ describe('the result on a terminal', () => {
     const screen = draw(name);
     expect(screen).not.toMatch(/^Logs/m);
     expect(countLines(screen)).toBeLessThanOrEqual(25);
+  });
+
+  it('has only the most repeated error below a cause that needs no quote', () => {
+    const screen = draw('no-candidate-healed-early');
+    expect(screen.match(/ s \w+: /g)).toEqual([' s etcd1: ']);
+    expect(screen.trimEnd().split('\n').length).toBeLessThanOrEqual(25);
   });
 
   it('keeps the one line that decides, with its setting', () => {
@@ -568,13 +574,15 @@ describe('the result on a terminal', () => {
     expect(screen).not.toContain('is in recovery mode');
   });
 
-  it('leaves weaker quotes and later fixes to the page', () => {
+  it('leaves the preconditions of a prevention to the page, and shows the state and the repair', () => {
     expect(draw('failsafe-site-cut').trimEnd().split('\n')).toHaveLength(25);
     const screen = draw('rewind-lacks-wal');
-    expect(screen).toMatch(/use_slots[^]*The report has further steps/);
-    expect(screen).not.toContain('reinit');
+    expect(screen).toMatch(/^At [^]*reinit[^]*use_slots/m);
+    expect(screen).not.toContain('max_slot_wal_keep_size');
     const { kept, ...result } = replay('causes/rewind-lacks-wal');
-    expect(renderMarkdown(result, kept)).toMatch(/patronictl reinit[^]*Failed to rewind from healthy primary/);
+    expect(renderMarkdown(result, kept)).toMatch(
+      /patronictl reinit[^]*max_slot_wal_keep_size[^]*Failed to rewind from healthy primary/,
+    );
   });
 });
 

@@ -35,6 +35,7 @@ const fixSchema = z.strictObject({
   cost: z.string().optional(),
   set: z.array(z.string()).optional().describe('Those changes that `--set` can make: ttl=20.'),
   rtoMs: z.number().optional().describe("The RTO that the fixed files meet, where they still miss the user's."),
+  isPrevention: z.literal(true).optional().describe('It repairs nothing, and helps only the next time.'),
   needsEdit: z.literal(true).optional().describe('It has further changes.'),
   apply: z.array(z.string()).optional().describe('What puts it in force on a running cluster.'),
   manual: z.string().optional().describe('The page that explains it: docs/reference/rules.md#asynchronous.'),

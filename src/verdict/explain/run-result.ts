@@ -37,6 +37,7 @@ import type {
   Rejoin,
   ReadCounts,
 } from '../measure/results.js';
+import type { SeenState } from './cause/describe-state.js';
 import type { Verdict, Check } from '../checks/result.js';
 import type { BrokenPart } from './broken-part.js';
 import type { SideOfChange } from '../../scenario/file/side-of-change.js';
@@ -108,6 +109,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   hungSessions?: HungPool[];
   /** `cause` and `remedy` in parts: one for each missed expectation that has a cause of its own. */
   causes?: Cause[];
+  /** What each observer saw while the harm went on: that of the first cause. Absent in a clean pass, and if the load never began. */
+  state?: SeenState;
   /** What only the user can tell. While one is open, no run on these files passes. */
   questions?: OpenQuestion[];
   /** Those of a failed run, whose verdict no answer can change. */

@@ -12,7 +12,7 @@ import { conditionsOf } from '../measure/cluster/conditions.js';
 import { neverBegan, phaseStart, type Facts } from '../measure/events/facts.js';
 import { harnessLoadOf } from '../measure/harness/harness-load.js';
 import { findOutageLimitMs, summarizeRun } from '../explain/headline.js';
-import { describeTest, writeHeadline } from '../explain/heading/heading.js';
+import { describeInterruptedOutage, describeTest, writeHeadline } from '../explain/heading/heading.js';
 import { tellWrites } from '../explain/heading/tell-outage.js';
 import { countEvidenceOf } from '../measure/events/evidence.js';
 import { summaryOf } from '../measure/events/injections.js';
@@ -44,7 +44,7 @@ import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster
 import { idleUnitOf } from '../measure/cluster/supervisor.js';
 import { describeCutOff } from '../../history/cluster-state.js';
 import { failoverResult, timingsOf, UNKNOWN_TIMINGS } from '../explain/timings.js';
-import { collectDecisions } from '../explain/decisions/decisions.js';
+import { gatherEvidence } from '../explain/evidence.js';
 import { explainCause, joinCauses } from '../explain/explain-cause.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
 import { pickWorse } from '../checks/limits/objectives.js';
@@ -106,8 +106,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const explained =
     aborted || suspension ? undefined : attempt('causes', () => explainCause(analysis, failures, knownBugs));
   const { cause: wholeCause, remedy } = joinCauses(cause ?? '', explained?.causes ?? []);
-  const missed = verdict === 'pass' ? [] : listMissed(checks);
-  const decisions = attempt('decisions', () => collectDecisions(analysis, missed, `${wholeCause} ${remedy}`));
+  const judged = { verdict, checks, causes: explained?.causes ?? [], told: `${wholeCause} ${remedy}` };
+  const seen = attempt('decisions', () => gatherEvidence(analysis, judged));
   const summary = attempt('details', () => summarizeRun(analysis, verdict, checks)) ?? { headline: '' };
   const openPoints = aborted ? {} : attempt('questions', () => listOpenPoints(analysis, checks, explained?.causes));
   const ofRun = attempt('notTested', () => listNotTested(analysis, verdict === 'fail'));
@@ -152,7 +152,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...attempt('hungSessions', () => analysis.hungPools.length > 0 && { hungSessions: [...analysis.hungPools] }),
     ...attempt('unanswered', () => analysis.unanswered && { unanswered: analysis.unanswered }),
     ...attempt('nodeErrors', () => analysis.nodeErrors.length > 0 && { nodeErrors: [...analysis.nodeErrors] }),
-    ...(decisions && { decisions }),
+    ...seen,
     knownBugs,
     ...(unsupportedVersions && { unsupportedVersions }),
     ...(untestedVersions && { untestedVersions }),
@@ -202,17 +202,11 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
 
 /** What the heading has pushed aside opens the details: why a run was aborted, or the outage beside a test's result. */
 function headResult(result: RunResult): Pick<RunResult, 'headline' | 'details'> {
-  const { text } = writeHeadline(result);
+  const text = [writeHeadline(result).text, describeInterruptedOutage(result)].filter(Boolean).join(' ');
   const headline = (result.verdict !== 'pass' && describeTest(result)) || text;
   const aside = result.headline || (describeTest(result) !== null && tellWrites(result)?.sentence);
   if (!aside || text.includes(aside)) return { headline };
   return { headline, details: [aside, result.details].filter(Boolean).join(' ') };
-}
-
-/** The failed checks, or else those whose failure is in doubt. */
-function listMissed(checks: readonly Check[]): Check[] {
-  const failed = checks.filter(({ verdict }) => verdict === 'fail');
-  return failed.length > 0 ? failed : checks.filter(({ found }) => found?.verdict === 'fail');
 }
 
 function routeIn({ config }: Facts): Pick<RunResult, 'route'> {

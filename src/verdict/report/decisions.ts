@@ -21,7 +21,7 @@ const LACKS_INFO = {
 const MOST_CHANGES = 4;
 
 /** The most lines that the excerpt takes in a terminal. */
-export const MOST_EXCERPT_LINES = 8;
+const MOST_EXCERPT_LINES = 8;
 /** Further quotes mostly tell what followed from the first. */
 const MOST_QUOTES = 3;
 /** The width of the excerpt in a terminal, beside a label. */
@@ -32,8 +32,8 @@ const ADDRESS = /\(host='[^']*', port=\d+\)|(?<=\s)https?:\/\/[^\s/]+| at "[^"]+
 /** It also does without most of a list of numbers, such as the processes that wait for a lock. */
 const NUMBERS = /(?<=\b\d+, )(?:\d+, ){2,}\d+/g;
 
-/** What is new in the logs, for the first screen. `room` is the number of lines that it may take in a terminal. */
-export function decisionsExcerpt(result: RunResult, room?: number, beside: readonly string[] = []): Block {
+/** What is new in the logs, for the first screen. */
+export function decisionsExcerpt(result: RunResult, beside: readonly string[] = []): Block {
   const { decisions } = result;
   if (!decisions?.excerpt) return false;
   const { excerpt, nodes } = decisions;
@@ -60,16 +60,16 @@ export function decisionsExcerpt(result: RunResult, room?: number, beside: reado
   ];
   return [
     { only: ['html', 'markdown'], blocks: page },
-    { only: ['terminal'], blocks: listExcerptLines(result, room) },
+    { only: ['terminal'], blocks: listExcerptLines(result) },
     describeGaps(decisions, result),
   ];
 }
 
 /**
- * The excerpt for a terminal: the best quotes that fit its room, in order of time, and the settings that they are about.
- * The best one and the most repeated error are shown in any room. Routine lines are left to the page.
+ * The excerpt for a terminal: the best quotes that fit, in order of time, and the settings that they are about.
+ * The best one and the most repeated error are always shown. Routine lines are left to the page.
  */
-export function listExcerptLines({ decisions, causes = [] }: RunResult, room = MOST_EXCERPT_LINES): string[] {
+export function listExcerptLines({ decisions, causes = [] }: RunResult): string[] {
   if (!decisions?.excerpt) return [];
   const all = decisions.excerpt.lines.filter(({ isRoutine, isInCause }) => isInCause ?? !isRoutine);
   const format = (shown: readonly ExcerptLine[]): string[] => [
@@ -79,8 +79,10 @@ export function listExcerptLines({ decisions, causes = [] }: RunResult, room = M
   const shown = all.filter(({ isInCause, isMostRepeated }) => isInCause ?? isMostRepeated);
   const quotes = all.filter(({ isInCause }) => !isInCause).sort((a, b) => a.rank - b.rank);
   for (const line of quotes.slice(0, MOST_QUOTES).filter((one) => !shown.includes(one))) {
-    const height = format([...shown, line]).flatMap((text) => wrap(text, COLUMNS)).length;
-    if (height > room && line !== quotes[0]) break;
+    // An error that is there only for its count displaces no better line.
+    const ranked = [...shown, line].filter((one) => !one.isMostRepeated || quotes.indexOf(one) < MOST_QUOTES);
+    const height = format(ranked).flatMap((text) => wrap(text, COLUMNS)).length;
+    if (height > MOST_EXCERPT_LINES && line !== quotes[0]) break;
     shown.push(line);
   }
   const isExplained = causes.some(({ explanation, state }) => (explanation ?? state) !== undefined);

@@ -29,11 +29,10 @@ describe('an interrupted run', () => {
   it.each([AT.killed - 1000, AT.killed + 3000, AT.keyTaken + 100, AT.healed + 1000])('claims nothing at %i ms', (t) => {
     const events = interrupt(KILL, t);
     const result = judge(scenario({}, { writeOutage: '< 30s', staleWrites: '>= 1' }), events);
-    expect([result.verdict, result.headline, listFailures(result)]).toEqual([
-      'inconclusive',
-      'The run was interrupted.',
-      [],
-    ]);
+    expect([result.verdict, listFailures(result)]).toEqual(['inconclusive', []]);
+    expect(result.headline).toMatch(
+      t < AT.killed ? /^The run was interrupted\.$/ : /^The run was interrupted\. .* down for/,
+    );
     expect([outageCell(result).value, rejoinCell(result).value]).toEqual(['unknown', 'unknown']);
     for (const text of renderAll(result, events)) {
       expect(text).toContain('The run was interrupted.');

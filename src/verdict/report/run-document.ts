@@ -40,7 +40,6 @@ import type { StepSummary } from '../measure/events/step-summaries.js';
 import { timeline } from './svg/timeline.js';
 import { chartLines } from './terminal/chart.js';
 import { hasOnlyCause } from '../explain/heading/heading.js';
-import { FULL_ROOM } from './result/room.js';
 import { formatTestError } from './test-errors.js';
 import { waySection } from './way.js';
 import type { SideOfChange } from '../../scenario/file/side-of-change.js';
@@ -190,9 +189,9 @@ function listSections(run: Run): Block[] {
     blocks: new Markup(() => story(result, events, beside)),
   };
   const decisions = decisionsSection(result, beside);
-  const excerpt: Section = { id: 'excerpt', title: 'Logs', blocks: decisionsExcerpt(result, undefined, beside) };
+  const excerpt: Section = { id: 'excerpt', title: 'Logs', blocks: decisionsExcerpt(result, beside) };
   // The page opens the logs where the result on a terminal quotes them.
-  const isQuoted = partsOf({ rows: listLogRows(result, FULL_ROOM) }, 'terminal').length > 0;
+  const isQuoted = partsOf({ rows: listLogRows(result) }, 'terminal').length > 0;
   const [settings, evidence] = [settingsSection(result), evidenceSection(result, shown)];
   const [differences, files] = [differencesSection(result), filesSection(beside)];
   if (!run.isMeasured)

@@ -1,5 +1,6 @@
 import { recordedDcs } from '../../../cluster/components/dcs-models.js';
 import { lsnBytes } from '../../../core/lsn.js';
+import { READ_ONLY } from '../../../core/sqlstates.js';
 import { formatBytes, formatDuration, plural } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
 import { readHoldupLine } from '../../../history/holdup-lines.js';
@@ -9,6 +10,7 @@ import { findBar, findSyncKey } from '../../measure/cluster/sync-key.js';
 import { listRestarts } from '../../measure/events/restarts.js';
 import { listLogged } from '../../measure/logs/quotes.js';
 import { TIMEOUT } from '../../measure/outage/outage.js';
+import { acknowledgedBy } from '../../measure/writes/split-brain.js';
 import { findAnswer, HANG_MS, isErrorOfRunningServer, isWithin, type Answer } from './answers.js';
 import { findLastCycle, identifyError, isSilent, type State } from './state.js';
 import { findFaultMs } from '../../measure/events/fault-clock.js';
@@ -18,7 +20,7 @@ import { listFailedWrites } from '../../measure/outage/write-outage.js';
 export interface SeenState {
   /** Since the fault. */
   afterMs: number;
-  /** The miss is no outage of the load, and its finding has the reason. Texts of one line do without this state. */
+  /** The finding or the timers have the reason. Texts of one line do without this state. */
   isAside?: true;
   /** `of` is the leader key, a node, a router, the clients … A minor row only follows from the others. */
   rows: { of: string; text: string; isMinor?: true }[];
@@ -40,6 +42,8 @@ const ANSWERS: Readonly<Record<Answer['kind'], string>> = {
 const LONGEST_PROOF = 60;
 /** The decisions about the primary role, beside those that keep a node from it (patroni/ha.py). */
 const DECISION = /^(demot|promot|PAUSE|DCS is not|continue to run|following)/i;
+/** Two nodes are not asked at the same moment, so a replica seems to lag by a few commits. */
+const LEAST_LAG_BYTES = 8192;
 const STANDBY_NAMES = 'parameter "synchronous_standby_names"';
 const SILENT = "no answer from Patroni's API";
 
@@ -47,6 +51,7 @@ export function describeState(state: State): SeenState {
   const { facts, holder, leader, atMs, use, answer, mostFailed } = state;
   // Without a node that takes writes, no router can serve a client.
   const isDown = use === 'write' && answer !== undefined && answer.kind !== 'writes';
+  const code = mostFailed[0]?.code;
   const rows: Rows = [
     ...describeDcs(state),
     ['leader key', holder === undefined ? 'not seen' : (holder ?? `none; ${leader} had it last`), holder === undefined],
@@ -54,7 +59,7 @@ export function describeState(state: State): SeenState {
     ['standbys', use === 'write' && describeNamedStandbys(state)],
     ...describeNodes(state),
     ...describeRouters(state).map(([of, text]): Rows[number] => [of, text, isDown]),
-    ['clients', describeClients(state), isDown && !isErrorOfRunningServer(mostFailed[0]?.code)],
+    ['clients', describeClients(state), isDown && (code === READ_ONLY || !isErrorOfRunningServer(code))],
     ['in force', describeFaults(state), true],
   ];
   return {
@@ -84,9 +89,9 @@ function describeDcs(state: State): Rows {
 
 /** It matters where a commit waits for a standby, or only a standby may take over. */
 function describeSyncKey(state: State): string | undefined {
-  const { analysis, facts, atMs, answer, holder } = state;
+  const { analysis, facts, atMs, answer, holder, isOfAllNodes } = state;
   const key = findSyncKey(facts, atMs);
-  if (!key?.leader || (holder && answer?.kind === 'writes')) return undefined;
+  if (!key?.leader || (holder && answer?.kind === 'writes' && !isOfAllNodes)) return undefined;
   const names = key.standbys.map((node) => {
     if (findBar(analysis, node, atMs) === 'nofailover') return `${node} (tag nofailover)`;
     return hasStoppedReplay(state, node) ? `${node}, which has stopped replaying WAL` : node;
@@ -138,19 +143,27 @@ function describeNodes(state: State): Rows {
 }
 
 function describeNode(state: State, node: string): string {
-  const { facts, holder, use, atMs, outage } = state;
-  const { kind, message } = findAnswer(facts, node, atMs, outage) ?? {};
+  const { analysis, facts, holder, use, atMs, outage, isOfAllNodes } = state;
+  // A node that is thawed acknowledges what has hung until then.
+  const isSecondPrimary = analysis.splitBrain.all.stale.some((ack) => ack.t === atMs && acknowledgedBy(ack) === node);
+  const { kind, message }: Partial<Answer> = isSecondPrimary
+    ? { kind: 'writes' }
+    : (findAnswer(facts, node, atMs, outage) ?? {});
   const isStandby = kind === 'in-recovery' && node !== holder;
   const answer = kind && `${ANSWERS[kind]}${message === undefined ? '' : ` “${message}”`}`;
-  if (isStandby && use === 'read') return `answers queries directly${describeLag(state, node)}`;
+  const silence = isSilent(state, node) ? `; ${SILENT}` : '';
+  if (isStandby && use === 'read') return `answers queries directly${describeLag(state, node)}${silence}`;
   if (kind === 'writes' && node === holder) {
     // Our own sessions outlast a postmaster that accepts no new one.
     const { code, stage } = state.mostFailed[0] ?? {};
-    const silence = isSilent(state, node) ? `; ${SILENT}` : '';
     return `${ANSWERS.writes}${code === TIMEOUT && stage === 'connect' ? ', on an open session' : ''}${silence}`;
   }
   const quotes = listDecisions(state, node).map((one) => `“${one}”`);
   const ofPatroni = quotes.length > 0 ? `Patroni: ${quotes.join(', ')}` : isSilent(state, node) && SILENT;
+  if (isStandby && isOfAllNodes) {
+    const tag = findBar(analysis, node, atMs) === 'nofailover' ? ', with the tag nofailover' : '';
+    return [`${answer}${tag}${describeLag(state, node)}`, ofPatroni].filter(Boolean).join('; ');
+  }
   return [!(isStandby && ofPatroni) && answer, ofPatroni].filter(Boolean).join('; ');
 }
 
@@ -178,7 +191,7 @@ function describeLag({ facts, leader, atMs }: State, node: string): string {
     facts.probesByNode.get(name)?.findLast(({ t, outcome }) => t <= atMs && outcome === 'ok'),
   );
   const [ahead, own] = [lsnBytes(ofLeader?.lsn), lsnBytes(probe?.lsn)];
-  const lag = ahead && own && ahead > own ? `, ${formatBytes(ahead - own)} behind ${leader}` : '';
+  const lag = ahead && own && ahead - own >= LEAST_LAG_BYTES ? `, ${formatBytes(ahead - own)} behind ${leader}` : '';
   return `${lag}${probe && probe.walReceiver !== 'streaming' ? ', and does not stream' : ''}`;
 }
 

@@ -25,7 +25,6 @@ import { explainRefusal, findRefusedStep } from './refusals.js';
 import type { Remedy } from './remedy.js';
 import { showOutage, type Shown } from './show-outage.js';
 import { isByRule, STATE_REMEDIES } from './state-remedies.js';
-import { findMistake } from '../../checks/files-say.js';
 import { showState } from './show-state.js';
 
 /** What the run saw of a failed check, beyond what that has measured, and what to do about it. */
@@ -80,18 +79,8 @@ export function diagnose(analysis: Analysis, check: Check, failed: readonly stri
   );
   const hasError = analysis.nodeErrors.some((error) => check.evidence.includes(error.event) && isQuotable(error));
   const whole = { ...diagnosis, remedies: [...remedies, ...diagnosis.remedies], ...(hasError && { isComplete: true }) };
-  return whole.shown || whole.isOfOutage ? whole : addState(whole, check, analysis);
-}
-
-/** Beside a reason, the state takes only the room that is left. A loss has its reason, and often its line too. */
-function addState(diagnosis: Diagnosis, check: Check, analysis: Analysis): Diagnosis {
-  const mistake = findMistake(check.name, analysis);
-  const isLoss = check.name === 'lost-writes';
-  const state = mistake && isLoss ? undefined : showState(check, analysis);
-  if (!state) return diagnosis;
-  const hasReason = isLoss || mistake !== undefined || diagnosis.isComplete === true || diagnosis.sentences.length > 0;
-  const rows = state.rows.map(({ of, text }) => ({ of, text, ...(hasReason && { isMinor: true as const }) }));
-  return { ...diagnosis, shown: { state: { ...state, rows, isAside: true } } };
+  const state = whole.shown?.state ? undefined : showState(analysis, [check]);
+  return state ? { ...whole, shown: { ...whole.shown, state: { ...state, isAside: true } } } : whole;
 }
 
 function chooseDiagnosis(name: string): Diagnose | undefined {
@@ -126,7 +115,8 @@ function diagnoseOutage(analysis: Analysis, check: Check, failed: readonly strin
         state.answer?.kind === 'not-running' &&
         wasLoggedBy(record.toMs, error, analysis)),
   );
-  const awaitsStandby = !shown.state && state.answer?.kind === 'commits-hang' && facts.config?.patroni.synchronousMode;
+  const isAllTimers = shown.state?.isAside === true;
+  const awaitsStandby = isAllTimers && state.answer?.kind === 'commits-hang' && facts.config?.patroni.synchronousMode;
   const sentences = [
     ...(hasMoved ? explainExpiry(analysis, record) : []),
     ...(awaitsStandby ? [`Commits on ${state.leader} waited for its synchronous standby.`] : []),
@@ -139,7 +129,7 @@ function diagnoseOutage(analysis: Analysis, check: Check, failed: readonly strin
   );
   if (isStandbyNeeded) remedies.push(...chooseNodeRemedies(analysis));
   const isRefused = state.answer?.kind === 'writes' && isErrorOfRunningServer(state.mostFailed[0]?.code);
-  const isComplete = !shown.state || isRefused || errors.some(isQuotable) || (state.holder === null && isByRule(state));
+  const isComplete = isAllTimers || isRefused || errors.some(isQuotable) || (state.holder === null && isByRule(state));
   const quotes = quoteErrors(
     errors.filter(
       ({ event }, index) => !check.evidence.includes(event) && errors.findIndex((one) => one.event === event) === index,
@@ -175,7 +165,7 @@ function diagnoseRoute(analysis: Analysis): Diagnosis {
   const limitMs = upperBound(analysis) ?? findOpenLimitMs(analysis);
   if (!worst || (worst.ms <= limitMs && !worst.record.end)) return NO_DIAGNOSIS;
   const { shown } = showOutage({ ...worst, limitMs, use: 'write' }, analysis);
-  return { ...NO_DIAGNOSIS, shown, isComplete: !shown.state };
+  return { ...NO_DIAGNOSIS, shown, isComplete: shown.state?.isAside === true };
 }
 
 function diagnoseReads(analysis: Analysis): Diagnosis {

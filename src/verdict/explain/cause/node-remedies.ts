@@ -53,6 +53,7 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
   {
     text: 'To keep the WAL that is missing next time, {do:keep-wal}.',
     edits: [setDynamic('postgresql.use_slots', true)],
+    isPrevention: true,
     hazard: 'removed-wal',
     when: ({ analysis, obstacle, logs }) =>
       (obstacle === 'wal-removed' || logs.some(({ line }) => LACKS_WAL.test(line))) &&
@@ -93,7 +94,7 @@ export function listAbsent({ nodeErrors, rejoin }: Analysis): string[] {
 
 /** Whether the node's own data keeps it out, and the final read has found a leader to copy from. */
 function needsNewCopy({ analysis, obstacle, isStuck }: AbsentNode): boolean {
-  const isOfData = obstacle !== undefined && obstacle !== 'slot-missing';
+  const isOfData = obstacle !== undefined && obstacle !== 'slot-missing' && obstacle !== 'login-refused';
   return isOfData && isStuck && analysis.ledger.truth?.inRecovery === false;
 }
 

@@ -19,6 +19,8 @@ export interface Remedy<Evidence = never> {
   /** Whether the cluster has the hosts or programs that it asks for. `instead` is the remedy then, if there is one. */
   isInPlace?: (analysis: Analysis) => boolean;
   instead?: string;
+  /** It repairs nothing, so it follows the remedies that do. */
+  isPrevention?: true;
   /** A rule of docs/reference/rules.md. */
   rule?: string;
   /** An anchor of docs/reference/findings.md. */
@@ -63,6 +65,12 @@ export function formatRemedies(remedies: readonly Remedy[]): string {
 
 /** Returns remedies in parts. A fix ends with the sentence that names a procedure, so each cost follows its own step. */
 export function splitRemedies(remedies: readonly Remedy[]): FixAdvice[] {
+  const preventions = splitSentences(remedies.filter(({ isPrevention }) => isPrevention));
+  const repairs = splitSentences(remedies.filter(({ isPrevention }) => !isPrevention));
+  return [...repairs, ...preventions.map((fix) => ({ ...fix, isPrevention: true as const }))];
+}
+
+function splitSentences(remedies: readonly Remedy[]): FixAdvice[] {
   const fixes: FixAdvice[] = [];
   const explained = new Set<Procedure>();
   let pending: string[] = [];
@@ -86,11 +94,11 @@ export function splitRemedies(remedies: readonly Remedy[]): FixAdvice[] {
   return fixes.map((fix, index) => (index === 0 && manual !== undefined ? { ...fix, manual } : fix));
 }
 
-/** Each remedy once, and those that can destroy data last. */
+/** Each remedy once: the repairs, of which those that can destroy data come last, and then the preventions. */
 function listSentences(remedies: readonly Remedy[]): string[] {
-  return [...new Set(remedies.map(({ text }) => text))]
-    .sort((a, b) => Number(isDestructive(a)) - Number(isDestructive(b)))
-    .flatMap((text) => text.split(/(?<=\.)\s/));
+  const rank = ({ text, isPrevention }: Remedy): number => (isPrevention ? 2 : Number(isDestructive(text)));
+  const texts = remedies.toSorted((a, b) => rank(a) - rank(b)).map(({ text }) => text);
+  return [...new Set(texts)].flatMap((text) => text.split(/(?<=\.)\s/));
 }
 
 function listPages({ rule, hazard }: Remedy): string[] {

@@ -1,6 +1,7 @@
 import { durationOf, longest, totalOf, type Interval } from '../../../core/interval.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { findLateHealMs } from '../../measure/events/heals.js';
+import { findCutOffMs } from '../../measure/outage/downtime.js';
 import type { OutageRecord } from '../../measure/outage/record.js';
 import { HANG_MS, isWithin } from './answers.js';
 import { describeState, type SeenState } from './describe-state.js';
@@ -13,8 +14,7 @@ export interface Shown {
   timeSpent?: TimeSpent[];
   /** The timers of `timeSpent` explain the miss. */
   isOfTimers?: true;
-  /** Absent if the timers leave nothing to explain. */
-  state?: SeenState;
+  state?: SeenState | undefined;
 }
 
 export interface Miss extends Pick<Moment, 'facts' | 'use'> {
@@ -43,7 +43,8 @@ export function showOutage(miss: Miss, analysis: Analysis): { shown: Shown; stat
   const shown: Shown = {
     ...(isDivided && { timeSpent: stretches.map((one) => summarizeStretch(one, analysis)) }),
     ...(isOfTimers && { isOfTimers }),
-    ...(!(isOfTimers && isUsual) && { state: describeState(state) }),
+    // Where the timers leave nothing to explain, the state only illustrates them.
+    state: { ...describeState(state), ...(isOfTimers && isUsual && { isAside: true }) },
   };
   return { shown, state };
 }
@@ -53,7 +54,7 @@ export function showOutage(miss: Miss, analysis: Analysis): { shown: Shown; stat
  * tell nothing, so the middle of the longest other part stands in for it.
  */
 function chooseMoment(
-  { record, limitMs }: Miss,
+  { record, limitMs, facts }: Miss,
   stretches: readonly Stretch[],
   { heals }: Analysis,
 ): Pick<Moment, 'time' | 'atMs'> {
@@ -64,7 +65,10 @@ function chooseMoment(
     (limitMs === 0 ? all[0] : (telling.find((one) => isWithin(limit, one)) ?? longest(telling))) ??
     longest(all) ??
     record;
-  const time = { fromMs: whole.fromMs, toMs: findLateHealMs(heals, whole) ?? whole.toMs };
+  const time = {
+    fromMs: whole.fromMs,
+    toMs: Math.min(findLateHealMs(heals, whole) ?? whole.toMs, findCutOffMs(facts)),
+  };
   const middleMs = time.fromMs + durationOf(time) / 2;
   if (limitMs === 0) return { time, atMs: Math.min(time.fromMs + SETTLING_MS, middleMs) };
   const hasSettled = limit.t >= Math.min(time.fromMs + SETTLING_MS, middleMs) && limitMs >= HANG_MS;

@@ -13,7 +13,7 @@ export interface Decisions extends Interval {
   /** The moment from which a result counts its times. */
   faultMs: number;
   nodes: NodeDecisions[];
-  /** Absent if no expectation was missed. */
+  /** Absent in a clean pass. */
   excerpt?: Excerpt;
   /** The history has the lines of every program and level. An older one has only Patroni's, and PostgreSQL's errors. */
   hasAllLevels?: true;
@@ -44,9 +44,9 @@ export interface Since<T> {
 const MOST_QUOTES = 120;
 const MOST_CHANGES = 200;
 
-/** `missed` are the checks that found a failure; the excerpt repeats no quote of `cause`.
+/** `missed` are the checks that found a failure; without that list there is no excerpt. It repeats no quote of `cause`.
  * Undefined if no log was followed, or the run never began. */
-export function collectDecisions(analysis: Analysis, missed: readonly Check[], cause = ''): Decisions | undefined {
+export function collectDecisions(analysis: Analysis, missed?: readonly Check[], cause = ''): Decisions | undefined {
   const { facts } = analysis;
   if (neverBegan(facts) || listLogged(facts).length + facts.noDecisions.length === 0) return;
   const time = { ...findStepsTime(facts), toMs: facts.endMs };
@@ -63,7 +63,7 @@ export function collectDecisions(analysis: Analysis, missed: readonly Check[], c
       ...(lacksInfo && { lacksInfo }),
     };
   });
-  const excerpt = chooseExcerpt(analysis, missed, cause);
+  const excerpt = missed && chooseExcerpt(analysis, missed, cause);
   const overflows = facts.logOverflows.map(({ node, t }) => ({ node, fromMs: t }));
   return {
     ...time,

@@ -1,20 +1,21 @@
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../../measure/analysis.js';
-import type { Facts } from '../../measure/events/facts.js';
+import { phaseStart, type Facts } from '../../measure/events/facts.js';
 import { isPrimary } from '../../measure/failover/leader.js';
 import type { Check } from '../../checks/result.js';
-import { findMiss, type FirstChange, type Miss } from './first-change.js';
+import { findMiss, findWholeRun, type FirstChange, type Miss } from './first-change.js';
 import { findStepsTime, LACKS_PRIMARY, listNewLines, RARE, type NewLine } from '../../measure/logs/new-lines.js';
 import { omitOrigin, type Quote } from '../../measure/logs/quotes.js';
 import { listRelatedSettings, quoteSettings, type QuotedSetting } from './settings.js';
 import type { Interval } from '../../../core/interval.js';
 import { findMax } from '../../../core/extremes.js';
 import { READ_ONLY_ERROR } from '../../measure/outage/recovery.js';
+import { fingerprintError } from '../../../history/log-error.js';
 
 /** What is new in the logs, from the first step until the last expectation was missed. */
 export interface Excerpt extends Interval {
-  /** The expectation that was missed first. */
-  check: string;
+  /** The expectation that was missed first; absent if none was. */
+  check?: string;
   /** Absent if nothing changed, or the check is about the state at the end. */
   change?: FirstChange;
   /** The quotes of `lines` that no cause has, by node. */
@@ -30,7 +31,7 @@ export interface ExcerptLine extends Quote {
   settings?: QuotedSetting[];
   /** A cause quotes it already, so only its settings remain to be shown. */
   isInCause?: true;
-  /** No new error of any node was repeated more often, and no cause quotes one. Every room shows it. */
+  /** No new error of any node was repeated more often. Every result shows it, here or in a cause. */
   isMostRepeated?: true;
   /** Healthy failovers, restarts or reloads have such lines too, so only a page shows it. */
   isRoutine?: true;
@@ -81,25 +82,32 @@ const FAILED_LOOKUP =
   /failed to resolve host|getaddrinfo|no such host|could not translate host name|Name or service not known/;
 
 /** `cause` has the texts that stand beside the excerpt. */
-export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], cause: string): Excerpt | undefined {
+export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], cause: string): Excerpt {
   const { facts } = analysis;
-  const misses = missed.map(({ name }) => findMiss(analysis, name)).sort((a, b) => a.endMs - b.endMs);
-  const [first, last] = [misses[0], misses.at(-1)];
-  if (!first || !last) return undefined;
-  const time = { fromMs: findStepsTime(facts).fromMs, toMs: last.endMs };
-  const fresh = listNewLines(facts, time).filter(
-    (line) => !isOfOwnFault(analysis, line) && !isOfOwnDns(analysis, line) && !VIP_AS_DESIRED.test(line.message),
-  );
+  const [first = findWholeRun(analysis), ...later] = missed
+    .map(({ name }) => findMiss(analysis, name))
+    .sort((a, b) => a.endMs - b.endMs);
+  const misses = [first, ...later];
+  const time = { fromMs: findStepsTime(facts).fromMs, toMs: (later.at(-1) ?? first).endMs };
+  const listFresh = (toMs: number): NewLine[] =>
+    listNewLines(facts, { ...time, toMs }).filter(
+      (line) => !isOfOwnFault(analysis, line) && !isOfOwnDns(analysis, line) && !VIP_AS_DESIRED.test(line.message),
+    );
+  const fresh = listFresh(time.toMs);
   const firsts = listBurstStarts(fresh.filter(({ node }) => facts.patroniNodes.includes(node)));
   const candidates = fresh.map((line) => ({
     line,
     score: scoreLine(facts, line, misses) * (firsts.has(line) ? BEGINS_BURST : 1),
   }));
-  const isInCause = ({ message }: NewLine): boolean => cause.includes(`${message}”`);
+  const told = fingerprintError(cause);
+  const isInCause = ({ message }: NewLine): boolean => told.includes(`${fingerprintError(message)}”`);
   const best = pickLines(dropWeak(candidates, isInCause));
-  const error = fresh.some(isInCause) ? undefined : findMostRepeatedError(facts, fresh, misses);
-  const repeated = error && (best.find((line) => saysTheSame(line, error)) ?? error);
-  const picked = repeated && !best.includes(repeated) ? [...best, repeated] : best;
+  // An error may also begin after the miss, or be repeated only then.
+  const lastMs = phaseStart(facts.phases, 'tear-down') ?? facts.endMs;
+  const error = findMostRepeatedError(facts, fresh) ?? findMostRepeatedError(facts, listFresh(lastMs));
+  const repeated = error && (best.find((line) => line.count > 1 && line.shape.endsWith(error.shape)) ?? error);
+  const picked =
+    repeated && !best.includes(repeated) ? [...best.filter((line) => !saysTheSame(line, repeated)), repeated] : best;
   const news = listNews(facts, picked, misses);
   const lines = picked
     .map((line, index): ExcerptLine => {
@@ -125,16 +133,21 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
           quote,
       ),
   }));
-  return { check: first.check, ...time, ...(first.change && { change: first.change }), nodes, lines };
+  return {
+    ...(first.check !== undefined && { check: first.check }),
+    ...time,
+    ...(first.change && { change: first.change }),
+    nodes,
+    lines,
+  };
 }
 
-/** The state already tells of a DCS that fails, and of writes that reach a replica. */
-function findMostRepeatedError(facts: Facts, lines: readonly NewLine[], misses: readonly Miss[]): NewLine | undefined {
-  const lacksDcs = ({ node, program }: NewLine): boolean =>
-    program === 'patroni' && lines.some((one) => one.node === node && one.isOfDcs);
+/** Of the errors that healthy failovers do not have. Our own probes provoke those of a read-only node. */
+function findMostRepeatedError(facts: Facts, lines: readonly NewLine[]): NewLine | undefined {
   return lines
     .filter((line) => line.level === 'error' && line.count >= LEAST_REPEATS && !isOfFigures(line))
-    .filter((line) => !lacksDcs(line) && !READ_ONLY_ERROR.test(line.message) && !isRoutine(facts, line, misses))
+    .filter((line) => (!line.isUsual || isAboutSetting(line)) && !followsFromNoPrimary(facts, line))
+    .filter((line) => !READ_ONLY_ERROR.test(line.message))
     .sort((a, b) => b.count - a.count)[0];
 }
 

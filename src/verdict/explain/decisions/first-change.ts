@@ -6,6 +6,7 @@ import { hasTag } from '../../checks/index.js';
 import { vainWaits } from '../../measure/events/waits.js';
 import type { Interval } from '../../../core/interval.js';
 import { findStepsTime } from '../../measure/logs/new-lines.js';
+import { findCutOffMs } from '../../measure/outage/downtime.js';
 import { findLateHealMs } from '../../measure/events/heals.js';
 
 /** The change with which an expectation began to be missed. What was logged just before it has led to it. */
@@ -18,7 +19,8 @@ export interface FirstChange {
 
 /** How one expectation was missed. */
 export interface Miss {
-  check: string;
+  /** Absent if the run has missed none. */
+  check?: string;
   /** Absent if nothing changed, or the check is about the state at the end. */
   change?: FirstChange | undefined;
   /** The start of the outage, and the leader until then. A change of role can come much later. */
@@ -58,6 +60,11 @@ export function findMiss(analysis: Analysis, check: string): Miss {
     changeLine,
     endMs: isOfOutage ? findEndMs(analysis, time) : whole.toMs,
   };
+}
+
+/** Stands in for a miss where no check has found one. */
+export function findWholeRun({ facts }: Analysis): Miss {
+  return { endMs: Math.min(findStepsTime(facts).toMs, findCutOffMs(facts)) };
 }
 
 /** The wait for a failover that did not come, or else the failover. */

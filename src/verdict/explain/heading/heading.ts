@@ -67,6 +67,11 @@ export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(resu
   return { text: text || writes.sentence, tells };
 }
 
+/** The outage that an interrupted run had seen by then. */
+export function describeInterruptedOutage(result: RunResult): string | undefined {
+  return result.interrupted && result.timings.writeOutages?.count ? tellWrites(result)?.sentence : undefined;
+}
+
 function hasMissedFault({ harness, checks }: RunResult): boolean {
   return harness.phasesMs['faults'] === undefined && findCheck(checks, 'fault-effective')?.verdict === 'inconclusive';
 }

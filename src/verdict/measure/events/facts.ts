@@ -350,12 +350,13 @@ function brokenOff(events: readonly HistoryEvent[], phases: readonly Phase[]): A
 
 /**
  * The load from the steady phase to the drain. Without a drain (the run was aborted) it ends when the last attempt
- * began: attempts under way prove nothing.
+ * began: attempts under way prove nothing. While all writers hang, the probes of their thread show that it still ran.
  */
 function loadWindow(kinds: Kinds, lastStartMs: number): Interval {
   const phases = kinds.of('phase');
   const fromMs = phaseStart(phases, 'steady') ?? kinds.of('write')[0]?.startMs ?? 0;
-  const toMs = phaseStart(phases, 'drain') ?? phaseStart(phases, 'final-read') ?? lastStartMs;
+  const probedMs = Math.min(kinds.of('probe').at(-1)?.startMs ?? 0, kinds.of('aborted')[0]?.t ?? Infinity);
+  const toMs = phaseStart(phases, 'drain') ?? phaseStart(phases, 'final-read') ?? Math.max(lastStartMs, probedMs);
   return { fromMs, toMs: Math.max(fromMs, toMs) };
 }
 

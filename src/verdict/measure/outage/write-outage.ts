@@ -103,7 +103,8 @@ export function writeOutagesOf(facts: Facts): Outage<Write>[] {
   const successes = listServedAcks(facts);
   // A write that was acknowledged with a warning is no success, although its outcome is `ok`.
   const failures = facts.unacknowledged.map((write): Write => ({ ...write, outcome: 'indeterminate' }));
-  const endMs = lastDue(facts.lastWriteStartMs, facts.skippedWrites, facts.load.toMs);
+  // Writes that hang, and those that are skipped meanwhile, are recorded only when that is over, which an abort prevents.
+  const endMs = facts.aborted ? facts.load.toMs : lastDue(facts.lastWriteStartMs, facts.skippedWrites, facts.load.toMs);
   const outages = findOutages([...successes, ...failures], chooseThresholds(facts.writePacingMs), endMs);
   const byStart = new Map([...outages, ...listRestartOutages(facts, successes)].map((outage) => [outage.last, outage]));
   return [...byStart.values()]

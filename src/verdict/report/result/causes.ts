@@ -1,5 +1,6 @@
 import type { FixAdvice } from '../../../scenario/file/files-say.js';
 import { sentence } from '../../../core/words.js';
+import type { SeenState } from '../../explain/cause/describe-state.js';
 import type { Cause } from '../../explain/explain-cause.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { isDoubt, tellingCheck } from '../../checks/verdict.js';
@@ -46,24 +47,53 @@ export function listDoubtRows(result: RunResult): Row[] {
   ];
 }
 
-/** Each cause with its own fixes. */
-export function listCauseRows(result: RunResult, { hasAllFixes, hasWholeState }: Room): Row[] {
-  const { causes, verdict, cause, testErrors } = result;
-  if (!causes && cause !== null && result.headline.toLowerCase().includes(cause.toLowerCase().slice(0, -1))) return [];
-  if (!causes)
-    return verdict === 'inconclusive' && !result.interrupted && result.checks.length > 0 ? [] : [label('Cause', cause)];
-  return causes
-    .filter(({ check }) => !(testErrors && check === 'assertions'))
-    .flatMap((one) => {
-      const fixes = listFixes(one, result);
-      // Each client needs its own fix.
-      const shown = hasAllFixes || one.check === 'clients' ? fixes : fixes.slice(0, 1);
-      return [
-        ...explain(one, result, hasWholeState),
-        ...shown.flatMap((fix) => listFixRows(fix)),
-        label('Fix', shown.length < fixes.length && 'The report has further steps.'),
-      ];
-    });
+/** Each cause with its state and its own fixes. A result without a cause has its state alone. */
+export function listCauseRows(result: RunResult, room: Room): Row[] {
+  const { causes, state, testErrors } = result;
+  const told = causes?.filter(({ check }) => !(testErrors && check === 'assertions')) ?? [];
+  const rows = told.flatMap((one, index) => {
+    const isRepeat = told.slice(0, index).some((earlier) => showsSameCluster(earlier.state, one.state));
+    return [
+      ...explain(isRepeat ? { ...one, state: undefined } : one, result, room),
+      ...listAdviceRows(one, result, room),
+    ];
+  });
+  return [
+    label('Cause', !causes && findOnlyCause(result)),
+    ...rows,
+    drawState(told.some((one) => one.state) ? undefined : state, room),
+  ];
+}
+
+/** The sentence of a run that was aborted, unless its heading or its reason has that. */
+function findOnlyCause({ verdict, cause, headline, interrupted, checks }: RunResult): string | null {
+  if (cause === null || headline.toLowerCase().includes(cause.toLowerCase().slice(0, -1))) return null;
+  return verdict === 'inconclusive' && !interrupted && checks.length > 0 ? null : cause;
+}
+
+/** Two moments of one trouble differ only in how many requests had failed. */
+function showsSameCluster(...states: (SeenState | undefined)[]): boolean {
+  const [first, second] = states.map((state) =>
+    state?.rows.map((row) => (row.of === 'clients' ? row.of : row.text)).join('\n'),
+  );
+  return first === second;
+}
+
+function drawState(state: SeenState | undefined, { hasWholeState }: Room): Row {
+  const rows = state?.rows.filter(({ isMinor }) => hasWholeState || !isMinor).map(({ of, text }): Row => [of, text]);
+  return [`At ${formatDuration(state?.afterMs ?? 0)}`, rows && { rows }];
+}
+
+/** Where room is short, only the first fix is shown in full, and what would prevent the harm only by its name. */
+function listAdviceRows(cause: Cause, result: RunResult, { hasAllFixes }: Room): Row[] {
+  const fixes = listFixes(cause, result);
+  // Each client needs its own fix.
+  const count = hasAllFixes || cause.check === 'clients' ? fixes.length : 1;
+  const [shown, left] = [fixes.slice(0, count), fixes.slice(count)];
+  const named = left.flatMap(({ changes, isPrevention }) => (isPrevention ? changes : []));
+  const rest =
+    named.length > 0 ? 'First read the preconditions and the cost in the report.' : 'The report has further steps.';
+  return [...shown.flatMap((fix) => listFixRows(fix)), label('Fix', left.length > 0 && [...named, rest].join(' '))];
 }
 
 export function listFixes({ check, fixes = [] }: Cause, { clients = [] }: RunResult): FixAdvice[] {
@@ -71,17 +101,16 @@ export function listFixes({ check, fixes = [] }: Cause, { clients = [] }: RunRes
   return [...[...ofClients].map((remedy) => ({ changes: [remedy] })), ...fixes];
 }
 
-/** What the nodes and a broken client logged. A mistake that only makes a failover slow or lossy needs no witness. */
-export function listLogRows(result: RunResult, { excerptLines }: Room): Row[] {
-  const { causes = [], clients = [], verdict } = result;
-  if (verdict === 'pass') return [];
+/** What the nodes and a broken client logged. Where the reason is known, only the most repeated new error is added. */
+export function listLogRows(result: RunResult): Row[] {
+  const { causes, clients = [], verdict, questions } = result;
   const ofClients = clients
-    .filter(({ state, service }) => state === 'broken' && !service)
+    .filter(({ state, service }) => state === 'broken' && !service && verdict !== 'pass')
     .flatMap(({ name, lastLines = [] }) => lastLines.slice(-SHOWN_LINES).map((line) => `${name}: ${line}`));
-  const isExplained = causes.every((one) => (one.mistake ? hasUsualCourse(one, result) : one.isOfTimers && !one.state));
-  const isComplete = causes.every((one) => one.isComplete ?? (one.mistake && hasUsualCourse(one, result)));
-  const excerpt = isComplete ? listLinesBesideCause(result) : decisionsExcerpt(result, excerptLines);
-  return [['Logs', onScreen([ofClients, !isExplained && excerpt])]];
+  const isComplete =
+    causes?.every((one) => one.isComplete ?? (one.mistake && hasUsualCourse(one, result))) ??
+    (verdict === 'pass' || questions !== undefined);
+  return [['Logs', onScreen([ofClients, isComplete ? listLinesBesideCause(result) : decisionsExcerpt(result)])]];
 }
 
 /** Whether the failover went as it always does, and only missed a limit. */
@@ -92,7 +121,7 @@ function hasUsualCourse({ check }: Cause, result: RunResult): boolean {
 }
 
 /** "Cause" is a timer that ran, an error that a program repeats, or a line of the files whose effect the run saw. */
-function explain(cause: Cause, result: RunResult, isWhole: boolean): Row[] {
+function explain(cause: Cause, result: RunResult, room: Room): Row[] {
   const { check, finding, observed, mistake, errors = [], timeSpent, isOfTimers, state } = cause;
   const { checks, clients = [], writes } = result;
   const found = checks.find(({ name }) => name === check);
@@ -106,19 +135,18 @@ function explain(cause: Cause, result: RunResult, isWhole: boolean): Row[] {
   const told = check !== 'configuration' && !hasRow && (!isFigure || hasDrivers) && finding;
   const isOfProgram = check === 'clients' || check === 'cluster-forms';
   const times = timeSpent && { rows: timeSpent.map((one): Row => [formatTimeSpent(one), describeTimeSpent(one)]) };
-  const rows = state?.rows.filter(({ isMinor }) => isWhole || !isMinor).map(({ of, text }): Row => [of, text]);
   const [, causes] = label(
     'Cause',
     isOfProgram && told,
     ...quotes,
-    ...(isWhole || !mistake ? errors : []),
+    ...errors,
     ...services.map(({ name, cause: own }) => own && `${name}: ${own.text}.`),
     mistake && describeMistake(mistake),
   );
   return [
     ['Cause', [isOfTimers && times, causes]],
-    ['Time', !isOfTimers && (isWhole || !result.causes?.some((one) => one.mistake)) && times],
-    [`At ${formatDuration(state?.afterMs ?? 0)}`, rows && { rows }],
+    ['Time', !isOfTimers && (room.hasWholeState || !result.causes?.some((one) => one.mistake)) && times],
+    drawState(state, room),
     label('Seen', !isOfProgram && told, !(mistake && check === 'lost-writes') && observed),
   ];
 }

@@ -41,7 +41,7 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
     label('Planted', isFoundBug(result) && 'This scenario has a bug on purpose, so its failure is the wanted result.'),
     ...(isMeasured ? listDoubtRows(result) : []),
     ...listCauseRows(result, room),
-    ...listLogRows(result, room),
+    ...listLogRows(result),
     ...questions.flatMap(listQuestionRows),
     ...listNextSteps(fixes, questions, context),
     announceQuestions(result.laterQuestions ?? []),
@@ -49,7 +49,7 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
       'Hint',
       hint?.split('\n').map((line) => (line.startsWith(' ') ? copyable(line.trim()) : linkManual(line, context))),
     ],
-    ['Inspect', onScreen(suggestInspection(result, context))],
+    ['Inspect', room.hasInspect && onScreen(suggestInspection(result, context))],
     ...drawRemarks(remarks, context),
     ['Report', report !== undefined && copyable(report)],
   ];

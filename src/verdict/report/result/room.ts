@@ -1,12 +1,12 @@
 import type { RunResult } from '../../explain/run-result.js';
-import { MOST_EXCERPT_LINES } from '../decisions.js';
 import { listDataRows } from './data-rows.js';
 
-/** How much of its quotes, fixes and notes a result shows. The report has the rest. */
+/** How much of its advice and notes a result shows. The report has the rest. No room lacks the state or a quote. */
 export interface Room {
-  excerptLines: number;
   hasAllFixes: boolean;
-  /** The state of an outage has its minor rows too. */
+  /** The command that keeps the cluster for a look. */
+  hasInspect: boolean;
+  /** The state also has the rows that only follow from its others. */
   hasWholeState: boolean;
   notes: number;
   /** Also the measurements that no limit applies to, and the long form of a weakness that was seen. */
@@ -15,25 +15,14 @@ export interface Room {
   lacksSum?: true;
 }
 
-export const FULL_ROOM: Room = {
-  excerptLines: MOST_EXCERPT_LINES,
-  hasAllFixes: true,
-  hasWholeState: true,
-  notes: 4,
-  hasAllRows: true,
-};
+export const FULL_ROOM: Room = { hasAllFixes: true, hasInspect: true, hasWholeState: true, notes: 4, hasAllRows: true };
 
 /** What a terminal's result should fit into: a pass, one that lost writes or has a long heading, one with a cause, and each further cause. */
 const MOST_LINES = { pass: 12, longPass: 14, first: 25, further: 10 };
 
 const LEAN_ROOM: Room = { ...FULL_ROOM, hasWholeState: false };
-
-/** From the fullest to the shortest. Minor rows give way first, then weaker quotes, later fixes, and all quotes but the best. */
-const ROOMS: readonly Room[] = [
-  FULL_ROOM,
-  ...[MOST_EXCERPT_LINES, 6, 4].map((excerptLines) => ({ ...LEAN_ROOM, excerptLines })),
-  ...[MOST_EXCERPT_LINES, 6, 4, 0].map((excerptLines) => ({ ...LEAN_ROOM, excerptLines, hasAllFixes: false })),
-];
+const LEAST_ROOM: Room = { ...LEAN_ROOM, hasAllFixes: false };
+const ROOMS: readonly Room[] = [FULL_ROOM, LEAN_ROOM, LEAST_ROOM, { ...LEAST_ROOM, hasInspect: false }];
 
 /** In a pass, the later notes give way first. */
 const ROOMS_OF_PASS: readonly Room[] = [
@@ -41,18 +30,12 @@ const ROOMS_OF_PASS: readonly Room[] = [
   { ...FULL_ROOM, notes: 1, hasAllRows: false },
 ];
 
-/** For a result that is too long in any room. To drop the line that may decide would gain it nothing. */
-const OVERLONG_ROOM: Room = { ...LEAN_ROOM, hasAllFixes: false };
-
-/** Draws a result as fully as its lines allow. */
+/** Draws a result as fully as its lines allow. One that is too long in any room keeps its evidence all the same. */
 export function fitResult(result: RunResult, draw: (room: Room) => string): string {
-  const { causes = [], verdict } = result;
+  const { causes = [], verdict, state } = result;
+  const isCleanPass = verdict === 'pass' && !state;
   const dataLines = listDataRows(result).length;
-  const [rooms, mostLines] =
-    verdict === 'pass'
-      ? [ROOMS_OF_PASS, MOST_LINES.pass]
-      : [ROOMS, MOST_LINES.first + MOST_LINES.further * Math.max(0, causes.length - 1)];
-  const findRoom = (lines: number): Room | undefined =>
+  const findRoom = (rooms: readonly Room[], lines: number): Room | undefined =>
     rooms.find(
       (room) =>
         draw({ ...room, lacksSum: true })
@@ -60,5 +43,8 @@ export function fitResult(result: RunResult, draw: (room: Room) => string): stri
           .split('\n').length <=
         lines + dataLines,
     );
-  return draw(findRoom(mostLines) ?? (verdict === 'pass' ? findRoom(MOST_LINES.longPass) : undefined) ?? OVERLONG_ROOM);
+  const room = isCleanPass
+    ? (findRoom(ROOMS_OF_PASS, MOST_LINES.pass) ?? findRoom(ROOMS_OF_PASS, MOST_LINES.longPass))
+    : findRoom(ROOMS, MOST_LINES.first + MOST_LINES.further * Math.max(0, causes.length - 1));
+  return draw(room ?? LEAST_ROOM);
 }
