@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, realpath, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { DEFAULT_OF_CHANGE, parseMaxRegression } from '../../commands/campaign/regression.js';
 import { describeChange } from '../../commands/change/page.js';
@@ -80,7 +80,8 @@ export async function runAgainst(
 
 /** Shows a stored change, and rewrites its page. @throws as readChange */
 export async function reportChangeCommand(directory: string): Promise<CommandResult> {
-  return endChange(await storeChange(resolve(directory), await readChange(directory)), null, false);
+  const real = await realpath(directory);
+  return endChange(await storeChange(real, await readChange(real)), null, false);
 }
 
 /** A job that shows this file must not get that of an earlier command. */

@@ -83,7 +83,7 @@ export function pairPath({ places }: Base, side: keyof FilePair, path: string): 
 
 /** Names the files of a revision in a text as git does: origin/main:cluster/db1.yml. */
 export function showInBase({ root, name }: Base, text: string): string {
-  return root === undefined
-    ? text
-    : [root, shownPath(root)].reduce((rest, one) => rest.replaceAll(`${one}/`, () => `${name}:`), text);
+  if (root === undefined) return text;
+  const pattern = new RegExp(`(?:${RegExp.escape(root)}|${RegExp.escape(shownPath(root))})(/?)`, 'g');
+  return text.replaceAll(pattern, (_all, slash: string) => `${name}:${slash ? '' : '.'}`);
 }

@@ -1,6 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
+import { stringify } from 'yaml';
 import { createCommandDirectory, createRunDirectory } from '../../run/output/directory.js';
 import { findRuns } from '../../run/output/find-runs.js';
 import { writeReports } from '../../run/output/reports.js';
@@ -15,6 +16,8 @@ import { judgeChange } from './result.js';
 import { ChangeRuns } from './runs.js';
 import { readChange, storeChange } from './store.js';
 import { commit, dropSync, edit, editNodes, enterRepository, git, plan, put } from './testing/repository.js';
+import { parseScenario } from '../../scenario/file/load.js';
+import { loadToRun } from '../../scenario/file/to-run.js';
 
 const EVENTS = leaderKill({ config: { patroni: { synchronousMode: true } } }).events();
 const STARTED_AT = '2026-01-01T12:00:00.000Z';
@@ -42,7 +45,7 @@ async function judgeEdits({ longerMs = 0, runCount = Infinity, scenarios = ['lea
   return { shown, text: formatChange(shown, { width: 400, color: false }), jobs: runs.listJobs() };
 }
 
-const slow = () => edit('cluster/haproxy.cfg', /inter 1s fall 3 rise 2/g, 'inter 5s fall 3 rise 3');
+const slow = (path = 'cluster/haproxy.cfg') => edit(path, /inter 1s fall 3 rise 2/g, 'inter 5s fall 3 rise 3');
 
 function dropBoth() {
   dropSync();
@@ -127,4 +130,16 @@ it('has one page with both figures and all changed lines, whose links lead both 
   expect(sides.filter((path) => existsSync(path))).toHaveLength(2);
   for (const side of sides) expect(listLinks(side)).toEqual([page]);
   expect(readFileSync(sides[0], 'utf8')).not.toContain('patroni-chaos-');
+});
+
+it('hands a worker the side of each run, which a later run of the stored scenario forgets', async () => {
+  enterRepository();
+  process.chdir('cluster');
+  slow('haproxy.cfg');
+  const runs = new ChangeRuns(await plan('main', { config: ['.'] }), DEFAULT_OF_CHANGE, 'reports/changes/1');
+  const text = stringify(runs.listJobs()[1]?.scenario);
+  const { scenario } = await parseScenario(text, 'scenario.yaml');
+  expect([scenario.sideOf?.change, scenario.stack.file]).toEqual(['../../../changes/1', 'main:cluster']);
+  put('stored.yaml', text);
+  expect((await loadToRun('stored.yaml', {})).sideOf).toBeUndefined();
 });

@@ -22,7 +22,10 @@ export class ChangeRuns {
     const { against, command } = plan.facts;
     const markSide = (job: FileJob, isBase: boolean): FileJob => {
       const change = relative(join(job.out, job.scenario.name, 'latest'), directory);
-      return { ...job, scenario: { ...job.scenario, sideOf: { change, against, isBase, command } } };
+      return {
+        ...job,
+        scenario: { ...job.scenario, sideOf: { change, against, isBase, command: `${command} --seed ${job.seed}` } },
+      };
     };
     this.pairs = plan.pairs.map(({ now, before }) => ({
       now: markSide(now, false),

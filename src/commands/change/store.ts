@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { readFile, realpath } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { messageOf, UsageError } from '../../core/errors.js';
 import { writeWhole } from '../../core/output.js';
@@ -29,8 +29,7 @@ export async function readChange(directory: string): Promise<ChangeResult> {
   try {
     const stored: unknown = JSON.parse(await readFile(join(directory, CHANGE_FILE), 'utf8'));
     summarizeChange(stored);
-    const real = await realpath(directory);
-    return moveRuns(stored as ChangeResult, (run) => resolve(real, run));
+    return moveRuns(stored as ChangeResult, (run) => resolve(directory, run));
   } catch (error) {
     const message = `${join(directory, CHANGE_FILE)} cannot be read: ${messageOf(error)}`;
     throw new UsageError(message, { code: 'RUN_DIRECTORY_INVALID', cause: error });
