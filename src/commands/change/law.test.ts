@@ -35,16 +35,20 @@ const editOfByte = fc
     return { text: `${how} ${JSON.stringify(byte)} at ${place} of ${path}`, apply, mustRun: OPAQUE.includes(path) };
   });
 
-const otherEdit = fc.constantFrom<Edit>(
+const editOfEntry = fc.constantFrom<Edit>(
   ...[...OF_CLUSTER, ...OPAQUE].flatMap((path) => [
     { text: `mode of ${path}`, apply: () => chmodSync(path, 0o755), mustRun: true },
     { text: `name of ${path}`, apply: () => renameSync(path, `${path}.old`), mustRun: true },
   ]),
+);
+
+/** Each of these is always tried. After the first three, the base needs a file that the change does not read. */
+const EXAMPLES: Edit[] = [
   { text: 'link to a file', apply: () => link('lb/haproxy.cfg', 'slow.cfg'), mustRun: true },
   { text: 'link to a folder', apply: () => link('live', 'other'), mustRun: true },
   { text: 'answer', apply: () => put('cluster/audit-answers.yaml', '--haproxy: ../lb/slow.cfg\n'), mustRun: true },
   { text: 'application', apply: () => put('app/main.py', 'print(2)\n') },
-);
+];
 
 /** What is started, and what is done to it. */
 function describeRun(job: Pair['before']): string | undefined {
@@ -72,7 +76,7 @@ it('each edit is refused, is run, or leaves the prepared run equal; and none rea
   // The long way: the whole revision, read as `run` reads it.
   const [original] = (await prepare(QUESTION)).jobs;
   const outcomes = new Set<string>();
-  const law = async ({ apply, mustRun }: Edit): Promise<void> => {
+  const law = async ({ text, apply, mustRun }: Edit): Promise<void> => {
     git('reset', '--hard');
     git('clean', '--force');
     apply();
@@ -82,12 +86,14 @@ it('each edit is refused, is run, or leaves the prepared run equal; and none rea
     outcomes.add(planned ? (planned.isUntouched ? 'skipped' : 'run') : 'refused');
     if (!planned) return;
     const [before, now] = [planned.pairs[0]?.before, planned.pairs[0]?.now];
-    if (planned.canInherit) expect(describeRun(before)).toBe(describeRun(original));
+    // An edited scenario is that of both sides.
+    if (!text.endsWith('mine.yaml')) expect(describeRun(before)).toBe(describeRun(original));
     if (!planned.isUntouched) return;
     expect(mustRun).toBeFalsy();
     expect([describeRun(now), describeRules(now)]).toEqual([describeRun(original), describeRules(original)]);
   };
-  const edits = fc.oneof(editOfByte, otherEdit);
-  await fc.assert(fc.property(edits, law), { seed: 1, numRuns: 40, endOnFailure: true });
+  const edits = fc.oneof({ arbitrary: editOfByte, weight: 3 }, editOfEntry);
+  const examples = EXAMPLES.map((one): [Edit] => [one]);
+  await fc.assert(fc.property(edits, law), { seed: 1, numRuns: 40, examples, endOnFailure: true });
   expect([...outcomes].toSorted()).toEqual(['refused', 'run', 'skipped']);
 }, 120_000);
