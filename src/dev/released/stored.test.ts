@@ -151,12 +151,19 @@ it('a run of 8f677a18 keeps the figures of its outages', async () => {
   expect(now.outages).toMatchObject([{ ...measured, floorMs: later(floorMs), worstMs: later(worstMs) }]);
 });
 
+/** Readers took the former name of that timer for the old leader's rewind. */
+function renameRewind(outages: OutageSummary[]): OutageSummary[] {
+  return JSON.parse(
+    JSON.stringify(outages).replaceAll("a standby's rewind", "the remaining standby's rewind"),
+  ) as OutageSummary[];
+}
+
 it("a run of 806aae7a keeps its pass, its worst case and the user's names of the nodes", async () => {
   const { before, now } = await judgeAgain('806aae7a', 'limits');
   expect(now).toMatchObject({
     leader: { before: expect.stringMatching(/^db\d$/) as string },
     logFiles: { db1: 'logs/patroni1.log' },
-    outages: before.outages,
+    outages: renameRewind(before.outages),
   });
 });
 
@@ -185,7 +192,7 @@ it.for([
     expect(now).toMatchObject({
       // Only drills listed that the cluster had formed.
       checks: before.checks.flatMap(({ name, verdict }) => (name === 'cluster-forms' ? [] : { name, verdict })),
-      outages: before.outages.map((outage) => ({ ...outage, ...WITH_LEADER_KEY[folder] })),
+      outages: renameRewind(before.outages).map((outage) => ({ ...outage, ...WITH_LEADER_KEY[folder] })),
     });
   },
 );

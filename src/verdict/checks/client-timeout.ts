@@ -28,8 +28,8 @@ export function doubtOwnTimeout(
   const question = {
     text:
       `Do your applications give up a statement in less than ${most}? On this route, only their own timeout ends ` +
-      `the wait at a silent host. The test load had ${ours}, which your files do not tell.`,
-    ifSo: { text: 'Run it again with their timeout, such as:', line: `--client-timeout ${example}` },
+      `the wait at a silent host. Your files do not tell it, so the test load had ${ours}.`,
+    ifSo: { text: 'Add their timeout to the command, such as:', line: `--client-timeout ${example}` },
     ifNot: {
       text: 'They miss your limit. Give them a shorter timeout: docs/reference/drivers.md#recommended-settings',
     },

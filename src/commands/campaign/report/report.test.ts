@@ -194,3 +194,11 @@ describe('the comment on a pull request', () => {
     expect(text).not.toContain('`x`');
   });
 });
+
+it('shows the sum of the worst case, with the round that it begins with', () => {
+  const unused = [{ of: 'the leader key', ms: 6000, when: 'if it fails late', setting: 'ttl', at: 'db1.yml:10' }];
+  const worst = roundByHand(1, 23_000, { worstOutageMs: 29_000, unused });
+  const page = campaignPage(analyse(campaignByHand([cellByHand([worst, roundByHand(2, 24_000)])])));
+  for (const text of [toHtml(page), toMarkdown(page)])
+    expect(text).toMatch(/at worst 29\.0\ss.*round 1.*23\.0\ss.*\+ 6\.0\ss if it fails late \(ttl, db1\.yml:10\)/);
+});
