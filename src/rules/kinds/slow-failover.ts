@@ -1,7 +1,7 @@
 import { after } from '../../cluster/components/haproxy/config-file.js';
 import type { ProxyPort } from '../../deployment/programs/haproxy/proxy-ports.js';
 import { timeOf } from '../../cluster/components/haproxy/file-settings.js';
-import { fallingMs, unansweredCheckMs } from '../../cluster/components/haproxy/model.js';
+import { fallingMs, findAdmission, unansweredCheckMs } from '../../cluster/components/haproxy/model.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../cluster/components/settings-table.js';
 import { locateParameter } from '../../deployment/programs/pgbouncer/follow.js';
 import type { Fix } from '../../deployment/fix.js';
@@ -12,13 +12,12 @@ import { adviseOnTimers, type TimedConfiguration, type TimerAdvice } from '../..
 import { LEAST_TTL_S, timersOf } from '../../verdict/model/patroni-timers.js';
 import { estimateRewindWaitMs } from '../../verdict/model/standby-reply.js';
 import { admitSooner, dropSooner, joinChanges, type TimerChange } from '../../verdict/model/timer-changes.js';
+import { DEAD_PEER_MS } from '../../verdict/model/timers.js';
 import { type Symptom, rule, type Found, type Situation, type Subject } from '../rule.js';
 import { setTimers } from '../timers.js';
 import { missesLeaders } from './way.js';
 
-/** Replicas wait so long for the dead leader's answer (docs/reference/findings.md#election-delay). */
-const ELECTION_S = 2;
-const LEAST_FAILOVER_MS = (LEAST_TTL_S + ELECTION_S) * 1000;
+const LEAST_FAILOVER_MS = LEAST_TTL_S * 1000 + DEAD_PEER_MS;
 
 /** After a crash of PostgreSQL, Patroni gives the key up, and goes on answering the proxy's checks. */
 const GIVES_KEY_UP: readonly Situation[] = ['postgres-dies'];
@@ -30,7 +29,9 @@ type Checks = Pick<
 
 /** Until HAProxy takes in a new leader whose check has just failed. */
 function risingMs({ proxy }: { proxy?: Checks | undefined }): number {
-  return proxy ? proxy.downinterMs + Math.max(0, proxy.rwRise - 1) * proxy.fastinterMs : 0;
+  if (!proxy) return 0;
+  const { interval, confirm } = findAdmission(proxy);
+  return interval.maxMs + confirm.maxMs;
 }
 
 /** The time of keepalived that adds to a failover, or outlasts it. */
@@ -93,7 +94,7 @@ function blame(
     const pause = `${formatBound(configuration.poolerRetryMs ?? 0)} for PgBouncer to try again (server_login_retry)`;
     return { settings: `${ttl} and ${pause}`, cause, otherCauses };
   }
-  if (proxy && leaderDropMs > Math.max(patroni.ttlMs, leaseMs) + ELECTION_S * 1000 + rising) {
+  if (proxy && leaderDropMs > Math.max(patroni.ttlMs, leaseMs) + DEAD_PEER_MS + rising) {
     const checks = `inter ${formatBound(proxy.interMs)}, fall ${proxy.fall}`;
     return {
       settings: `${formatBound(leaderDropMs)} for HAProxy's checks to drop a silent server (${checks})${pooler}`,

@@ -18,7 +18,7 @@ import { sumTerms, type Term } from './terms.js';
  */
 
 /** Patroni's timeout for a member's REST API when it asks which is ahead; hard-coded (ha.py, fetch_node_status). */
-const DEAD_PEER_MS = 2000;
+export const DEAD_PEER_MS = 2000;
 /** What a promotion and the first write take on an idle machine, with a nearly empty database. */
 const PROMOTION_MS = 500;
 /** Patroni renews the leader key once per cycle, at a point that varies by about this much. */

@@ -20,10 +20,16 @@ function spreadPauses({ spreadPercent = 0 }: Spread, pausesMs: number): Duration
   return { minMs: pausesMs - spreadMs, maxMs: pausesMs + spreadMs };
 }
 
-/** How long a server that was down takes from its first successful check to UP. */
-function riseMs(config: EffectiveConfig): number {
-  const { rwRise, fastinterMs } = settingsIn(config);
-  return Math.max(0, rwRise - 1) * fastinterMs;
+/** How long a server that is down waits for its next check, and then until it is UP. */
+export function findAdmission(checks: Spread & Pick<HaproxyConfig, 'downinterMs' | 'fastinterMs' | 'rwRise'>): {
+  interval: DurationRange;
+  confirm: DurationRange;
+} {
+  const { downinterMs, fastinterMs, rwRise } = checks;
+  return {
+    interval: spreadPauses(checks, downinterMs),
+    confirm: spreadPauses(checks, Math.max(0, rwRise - 1) * fastinterMs),
+  };
 }
 
 type Checks = Pick<HaproxyConfig, 'interMs' | 'fastinterMs' | 'fall' | 'spreadPercent'>;
@@ -87,12 +93,12 @@ export const HAPROXY_MODEL: RouterModel = {
   hasView: true,
   endsSessions: true,
   leastRoutingMs: (config) =>
-    acceptsLeaderOnly(settingsIn(config).rwCheck) ? spreadPauses(settingsIn(config), riseMs(config)).minMs : 0,
+    acceptsLeaderOnly(settingsIn(config).rwCheck) ? findAdmission(settingsIn(config)).confirm.minMs : 0,
   polling: (config) =>
     config.haproxy && {
       title: 'HAProxy',
-      intervalMs: spreadPauses(config.haproxy, config.haproxy.downinterMs).maxMs,
-      confirmMs: spreadPauses(config.haproxy, riseMs(config)).maxMs,
+      intervalMs: findAdmission(config.haproxy).interval.maxMs,
+      confirmMs: findAdmission(config.haproxy).confirm.maxMs,
       settings: ['downinter', 'fastinter', 'rise'].map((name) => ({ program: 'HAProxy', name })),
       dropSettings: ['inter', 'fastinter', 'fall', 'timeout check'].map((name) => ({ program: 'HAProxy', name })),
     },
