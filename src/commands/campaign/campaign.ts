@@ -3,6 +3,7 @@ import { clusterTableSchema } from '../../cluster/topology/cluster-table.js';
 import { SUITES } from '../../core/packages.js';
 import { packagesShape } from '../../cluster/topology/packages.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
+import { HIT_ROLES } from '../../verdict/measure/events/hit-hosts.js';
 import { PHASES, type PhaseName } from '../../verdict/model/phases.js';
 import type { Delta } from './delta.js';
 import type { Summary } from './stats/summary.js';
@@ -88,6 +89,13 @@ const limitSchema = z.object({
   isRefuted: z.boolean().optional(),
 });
 
+const hitHostSchema = z.object({
+  nodes: z.array(z.object({ name: z.string(), program: z.string() })),
+  spared: z.array(z.string()),
+  isKilled: z.boolean(),
+  roles: z.array(z.enum(HIT_ROLES)),
+});
+
 /** One run of a round. */
 const attemptSchema = z.object({
   /** From 1, within the cell. */
@@ -138,16 +146,18 @@ const attemptSchema = z.object({
   limits: z.array(limitSchema).optional(),
   /** The upper limit on its write outage, if that is a time. */
   outageLimitMs: z.number().optional(),
-  /** With a limit: its outage at the worst timing, if that is longer than the measured one. */
+  /** Its outage at the worst timing, if that is longer than the measured one. */
   worstOutageMs: z.number().optional(),
   /** What leads from the round's measurement to that, as in run.json. */
   unused: z.array(unusedSchema).optional(),
-  /** With a limit: what its writes would at worst have waited for without end. */
+  /** What its writes would at worst have waited for without end. */
   endlessWait: z.string().optional(),
   /** How many failovers it had. Absent in older campaigns. */
   failovers: z.int().optional(),
   /** As in run.json. */
   loweredWritesPerSecond: z.int().positive().optional(),
+  /** As in run.json. */
+  hitHosts: z.array(hitHostSchema).optional(),
   leader: z.object({ before: z.string().nullable(), after: z.string().nullable() }),
   writeOutageMs: z.number().nullable(),
   outageEnd: outageEndSchema,
@@ -268,6 +278,8 @@ export const campaignSchema = z.object({
   seed: z.int(),
   /** Cells alternate, and rounds spread evenly over the HA loop. Absent in older campaigns, whose phases are random. */
   schedule: z.literal('balanced').optional(),
+  /** Its rounds find the roles in each place, where that is free. Absent in older campaigns. */
+  variesPlacement: z.literal(true).optional(),
   /** Of a campaign in a series: the number of its scenarios, whose comparisons share the risk of a false claim. */
   among: z.int().optional(),
   /** Requested rounds per cell. */

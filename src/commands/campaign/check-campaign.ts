@@ -37,6 +37,7 @@ import { parseScenario } from '../../scenario/file/load.js';
 import { refuseMasked } from '../../scenario/file/stored.js';
 import { applySources, keepOriginals, readOriginals, refuseNeedless, restoreOriginalsFrom } from './originals.js';
 import type { Scenario } from '../../scenario/file/schema.js';
+import { assertPlacedAlike, listVariants } from './placements.js';
 
 export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'userStack'> {
   runs?: number | undefined;
@@ -142,6 +143,7 @@ async function readBaseline({ campaign, cells }: PreparedParts, path: string | u
   const file = locateBaseline(path, campaign);
   const stored = await readCampaign(file);
   assertComparable(campaign, stored, file, cells[0]?.scenario.isBuiltIn);
+  if (cells.some((cell) => listVariants(cell).length > 1)) assertPlacedAlike(stored, file);
   return { file, campaign: stored };
 }
 

@@ -70,7 +70,7 @@ describe('the statistics of such rounds', () => {
       expect(text).toMatch(/at least 34\.0\ss/);
       expect(text).not.toMatch(/(?<!at least )34\.0\ss/);
     }
-    expect(formatRoundsCsv([result])).toMatch(/,outage_end,write_outage_at_least_ms\r\n.*,"endless",34000\r\n/);
+    expect(formatRoundsCsv([result])).toMatch(/,outage_end,write_outage_at_least_ms,hit\r\n.*,"endless",34000,\r\n/);
   });
 });
 

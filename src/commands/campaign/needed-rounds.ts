@@ -1,14 +1,15 @@
 import { median } from '../../core/median.js';
 import { listBaselineCells } from './baseline.js';
-import type { Campaign, Cell } from './campaign.js';
+import type { Campaign, Cell, Round } from './campaign.js';
 import { listClientNames, viewClientOutages } from './client-comparison.js';
-import { chooseTotal, measured } from './measures.js';
+import { chooseTotal, measured, valuesOf } from './measures.js';
 import { allowedMs, DEFAULT_MAX_REGRESSION, type MaxRegression } from './regression.js';
 import { DEFAULT_RUNS } from './sample-size.js';
 import { estimatePairNoise, type Point } from './stats/noise.js';
 import { CONFIDENCE } from './stats/quantile.js';
 import { invertTail, normalQuantile } from './stats/rank-sum.js';
 import { studentTail } from './stats/student.js';
+import { groupRounds } from './groups.js';
 
 /** How often an unchanged cluster may miss its baseline if the noise is normal. Real noise has longer tails. */
 const RISK = 0.004;
@@ -75,12 +76,17 @@ function predictForCell(cell: Cell, { risk, max, runs, isPaired }: Plan): Need |
   };
 }
 
-/** The compared figure of each round, by its point in the HA loop. Pairs cancel what that point explains. */
+/** The compared figure of each round, by its point in the HA loop. Pairs cancel what that point and the placement explain. */
 function listPoints(cell: Cell, isPaired: boolean): Point[] {
   const measure = chooseTotal([cell]);
+  const { groups } = groupRounds(cell.rounds);
+  const findMedianMs = (rounds: Round[]): number => median(valuesOf({ rounds }, measure));
   return cell.rounds.flatMap((round) => {
     const y = round.leftOut === null ? measured(round, measure)?.measuredMs : undefined;
-    return y === undefined ? [] : [{ x: isPaired ? round.loopShare : 0, y }];
+    if (y === undefined) return [];
+    if (!isPaired) return [{ x: 0, y }];
+    const group = groups.find(({ rounds }) => rounds.includes(round));
+    return [{ x: round.loopShare, y: group ? y - findMedianMs(group.rounds) + findMedianMs(cell.rounds) : y }];
   });
 }
 

@@ -47,6 +47,7 @@ export function newCampaign(
     ...(commandSums !== undefined && { commandSums }),
     seed,
     schedule: 'balanced',
+    variesPlacement: true,
     runs,
     matrix: matrixAsText(dimensions),
     ...(scenario.stack.routes ? { routes: scenario.stack.routes } : {}),

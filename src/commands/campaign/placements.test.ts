@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { listFaults } from '../../scenario/file/steps.js';
@@ -86,4 +88,14 @@ placement: { target: leader, dcsLeader: same-host }
 steps: [{ fault: kill, target: leader, wholeHost: true, hold: until-failover }]
 expect: { leader: any, writeOutage: any }`;
   expect(formatDcsLeaders(await listJobs(`${writeTree({ 'mine.yaml': own })}/mine.yaml`, BESIDE))).toBe('xxxxxx');
+});
+
+it('refuses a baseline of a release that gave all rounds one placement', async () => {
+  const baseline = fileURLToPath(new URL('../../dev/released/1458ad49/baseline.json', import.meta.url));
+  const old = { ...(JSON.parse(readFileSync(baseline, 'utf8')) as object), scenario: 'leader-kill' };
+  const folder = writeTree({ 'old.json': JSON.stringify(old) });
+  await expect(listJobs('leader-kill', BESIDE, { baseline: `${folder}/old.json` })).rejects.toMatchObject({
+    code: 'BASELINE_OTHER',
+    message: expect.stringContaining('earlier release') as string,
+  });
 });

@@ -1,12 +1,14 @@
 import { isDcs } from '../../cluster/components/dcs-models.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
 import type { Topology } from '../../cluster/topology/topology.js';
+import { UsageError } from '../../core/errors.js';
 import { nameNode } from '../../core/node-names.js';
 import type { PlacedRole } from '../../history/placement.js';
 import { findPart } from '../../scenario/faults/selectors.js';
 import { hitsSite } from '../../scenario/faults/target-schema.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { listFaults } from '../../scenario/file/steps.js';
+import type { Campaign } from './campaign.js';
 import type { PlannedCell } from './matrix.js';
 
 /** The scenario with its roles in one place, and the share of all such failures that find them there. */
@@ -52,6 +54,15 @@ export function allotVariants(variants: readonly Pick<Variant, 'share'>[], round
     const index = done === 0 ? 0 : lacks.indexOf(Math.max(...lacks));
     counts[index] = (counts[index] ?? 0) + 1;
     return index;
+  });
+}
+
+/** Refuses a baseline whose rounds were all the worst case, or all spared the host. @throws UsageError `BASELINE_OTHER` */
+export function assertPlacedAlike({ variesPlacement }: Campaign, file: string): void {
+  if (variesPlacement) return;
+  throw new UsageError(`${file} is the baseline of an earlier release, whose rounds lost other programs and roles`, {
+    code: 'BASELINE_OTHER',
+    hint: 'Their outages cannot be compared. Save a new baseline, with --save-baseline FILE.',
   });
 }
 

@@ -139,6 +139,7 @@ export function roundOf(
     failovers: result.failovers.length,
     ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),
     ...(timings.loweredWritesPerSecond !== undefined && { loweredWritesPerSecond: timings.loweredWritesPerSecond }),
+    ...(result.hitHosts && { hitHosts: result.hitHosts }),
     leader: {
       before: leader.before,
       after: leader.after,

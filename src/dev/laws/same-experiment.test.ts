@@ -37,8 +37,11 @@ law(
   { of: cases, count: 12, examples },
   async ({ setup, failure, limits }) => {
     const { file = '' } = failures.find(({ name }) => name === failure) ?? {};
-    const prepare = async (options: object): Promise<unknown> =>
-      omitLimitsAndLengths(await loadToRun(file, await resolveChoices({ config: [SETUPS + setup], ...options })));
-    expect(await prepare(limits)).toEqual(await prepare({}));
+    const plain = await resolveChoices({ config: [SETUPS + setup] });
+    const leftOut = plain.userStack && (await plain.listLeftOut?.(plain.userStack));
+    fc.pre(!leftOut?.has(failure));
+    const limited = await resolveChoices({ config: [SETUPS + setup], ...limits });
+    const [asked, unasked] = [await loadToRun(file, limited), await loadToRun(file, plain)];
+    expect(omitLimitsAndLengths(asked)).toEqual(omitLimitsAndLengths(unasked));
   },
 );

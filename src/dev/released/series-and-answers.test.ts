@@ -28,7 +28,7 @@ it('a series of 16183615 opens with all its rounds, and gives the same CSV with 
   }));
   expect(now).toMatchObject({ verdict, campaigns: kept });
   const [head, ...rows] = stored.trimEnd().split('\r\n');
-  const lines = [`${head},outage_end,write_outage_at_least_ms`, ...rows.map((row) => `${row},,`), ''];
+  const lines = [`${head},outage_end,write_outage_at_least_ms,hit`, ...rows.map((row) => `${row},,,`), ''];
   expect(readFileSync(csv, 'utf8')).toBe(lines.join('\r\n'));
 });
 

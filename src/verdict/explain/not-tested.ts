@@ -9,6 +9,7 @@ import { routeOf } from '../../history/route.js';
 import { silencesStandby } from '../../scenario/file/worst-case.js';
 import { isUpperLimit } from '../../core/comparison.js';
 import { formatBound, formatDuration } from '../../core/units.js';
+import { describeKinderMoment, describeKinderPlace } from './kinder-failure.js';
 
 /** Something that can go wrong in this failure, and that the run has not met. A pass says nothing about it. */
 export interface NotTested {
@@ -26,7 +27,7 @@ export interface NotTested {
 /** Lists what the run itself knows to lie beyond its worst case. */
 export function listNotTested(analysis: Analysis, hasFailed: boolean): NotTested[] {
   // Where our fault was kinder than the real one, a failure stands.
-  const ofPass = [describeHeardDeath, describeSparedClients, describeStoppedHost];
+  const ofPass = [describeKinderPlace, describeKinderMoment, describeHeardDeath, describeSparedClients, describeStoppedHost];
   const describers = [
     describeLaggingReplica,
     describeMomentOfLoss,

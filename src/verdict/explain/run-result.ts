@@ -20,6 +20,7 @@ import type { HungPool } from '../measure/outage/hung-sessions.js';
 import type { Unanswered } from '../measure/outage/unanswered.js';
 import type { Difference } from '../../history/cluster-state.js';
 import type { TestError } from '../../history/test-failed.js';
+import type { HitHost } from '../measure/events/hit-hosts.js';
 import type { Placement } from '../../history/placement.js';
 import type { Acceptance, OpenQuestion } from '../../scenario/file/files-say.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
@@ -146,6 +147,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   projectOptions?: string;
   /** Where the DCS's leader and the virtual IP were before the fault, if the scenario has a `placement`. */
   placement?: Placement;
+  /** The hosts on which the faults killed, froze or cut off programs. */
+  hitHosts?: HitHost[];
   /** Absent unless the cluster has sites. */
   sites?: SiteCourse;
   /** In a user's cluster: which host had each virtual IP when. */

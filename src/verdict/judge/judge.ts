@@ -57,6 +57,7 @@ import { intervalOf } from '../measure/timings.js';
 import { Crashes } from './crashes.js';
 import { wasSuspended } from '../explain/heading/trouble.js';
 import { describeSuspensions } from '../measure/harness/suspensions.js';
+import { listHitHosts } from '../measure/events/hit-hosts.js';
 
 /** What run.json has in place of a required field whose part has crashed. No report shows it. */
 const CRASHED = {
@@ -88,6 +89,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     if (check && (!neverBegan(facts) || (hasTag(definition.name, 'before-load') && hasFound))) checks.push(check);
   }
   const placed = events.find((event) => event.kind === 'placement');
+  const hitHosts = attempt('hitHosts', () => listHitHosts(analysis, placed?.placement)) ?? [];
   const compared = events.findLast((event) => event.kind === 'state-compared');
   const standing = attempt('verdict', () => listStandingFailures(analysis, checks)) ?? [];
   const [deciding, aborted] = standing.length > 0 ? [standing, null] : [checks, facts.aborted];
@@ -173,6 +175,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
       return sites && { sites };
     }),
     ...(placed && { placement: placed.placement }),
+    ...(hitHosts.length > 0 && { hitHosts }),
     ...(compared && { differences: compared.differences }),
     settings: attempt('settings', () => settingsOf(facts.config)) ?? {},
     conditions: attempt('conditions', () => conditionsOf(scenario, { ...facts, ...measured })) ?? [],

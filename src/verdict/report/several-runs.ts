@@ -38,6 +38,8 @@ export function listSharedRemarks(runs: readonly ListedRun[]): SharedRemark[] {
     const [first] = same;
     if (!first) return [];
     const { remark, result, isPrinted } = first;
+    // It belongs to the failure, beside whose result it stands.
+    if (remark.name === 'Died') return [];
     const isNeeded = !OF_COURSE.includes(remark.name) || remark.text === result.restart?.text;
     const isShared = same.length > 1 || remark.risk !== undefined || (!isPrinted && isNeeded);
     return isShared ? { remark, results: same.map((one) => one.result) } : [];

@@ -4,7 +4,7 @@ import { MEASURE_LABELS } from '../format-measures.js';
 import { findOutageLimitMs } from '../limits.js';
 import { measured } from '../measures.js';
 import { summarize, type Summary } from '../stats/summary.js';
-import { addBaseline, type Entry } from './entries.js';
+import { addBaseline, listGroups, type Entry } from './entries.js';
 import { findWorstMs } from '../failed-outage.js';
 
 /** What the chart of a campaign shows, apart from its form. */
@@ -42,7 +42,7 @@ export interface Chart {
 
 /** Undefined if no round counts, or if none has anything to draw. */
 export function shapeChart(entries: readonly Entry[]): Chart | undefined {
-  const bars = entries.flatMap(addBaseline).map(shapeBar);
+  const bars = addGroups(entries.flatMap(addBaseline)).map(shapeBar);
   const longestMs = Math.max(0, ...bars.flatMap(({ dots }) => dots.map(({ ms }) => ms)));
   if (longestMs === 0) return undefined;
   // A limit far beyond the outages would squeeze the bars. It is then only written beside them.
@@ -53,6 +53,13 @@ export function shapeChart(entries: readonly Entry[]): Chart | undefined {
     toMs: 1.03 * Math.max(100, longestMs, ...limitsMs, ...bars.map(({ worstMs = 0 }) => worstMs)),
     parts: (Object.keys(PART_LABELS) as PartName[]).filter((name) => names.has(name)),
   };
+}
+
+/** The groups of a single entry get bars below its own. Those of several entries would hide their comparison. */
+function addGroups(entries: readonly Entry[]): readonly Entry[] {
+  const [only, other] = entries;
+  const groups = only && !other ? listGroups(only) : [];
+  return only && groups.length > 0 ? [{ ...only, name: 'all rounds' }, ...groups] : entries;
 }
 
 function listDots({ cell, main }: Entry): Bar['dots'] {

@@ -2,6 +2,7 @@ import { PHASES } from '../../../verdict/model/phases.js';
 import type { Campaign, Cell, Round } from '../campaign.js';
 import { measured } from '../measures.js';
 import { findRoundEnd, isUnended } from '../round.js';
+import { listLosses } from '../groups.js';
 
 type Value = string | number | boolean | null | undefined;
 type Column = readonly [name: string, read: (round: Round, cell: Cell, campaign: Campaign) => Value];
@@ -26,6 +27,7 @@ const COLUMNS: readonly Column[] = [
   ['cause', ({ cause, leftOut }) => cause ?? leftOut],
   ['outage_end', (round) => findRoundEnd(round) ?? null],
   ['write_outage_at_least_ms', (round) => (isUnended(round) ? measured(round, 'writeOutage')?.measuredMs : null)],
+  ['hit', (round) => listLosses(round).join('; ') || null],
 ];
 
 /** One line for each round, as RFC 4180 has it. The mark at its start tells Excel that it is UTF-8. */

@@ -2,6 +2,7 @@ import type { CampaignResult, Cell, CellComparison, Distribution } from '../camp
 import { distributionOf } from '../analyse.js';
 import { chooseMain } from '../measures.js';
 import { nameCell } from '../names.js';
+import { groupRounds } from '../groups.js';
 
 /** A campaign whose rounds are marked as the statistics count them. In a series it has a directory of its own. */
 export type Member = CampaignResult & { directory?: string };
@@ -49,6 +50,17 @@ export function addBaseline(entry: Entry): Entry[] {
     { ...entry, name: `${name && `${name}, `}baseline`, cell, distribution, isBaseline: true },
     { ...entry, name: name || 'now' },
   ];
+}
+
+/** An entry for each group of its rounds that lost other roles. Empty if they all lost the same. */
+export function listGroups(entry: Entry): Entry[] {
+  const { groups } = groupRounds(entry.cell.rounds);
+  return (groups.length > 1 ? groups : []).map(({ name, rounds }) => ({
+    ...entry,
+    name,
+    cell: { ...entry.cell, rounds },
+    distribution: distributionOf(rounds, entry.main) ?? undefined,
+  }));
 }
 
 /** One text if all entries have the same. Otherwise each text follows the configurations or scenarios that have it. */

@@ -48,6 +48,7 @@ import { campaignRoutes } from './routes.js';
 import { STRIP_STYLE } from './strip.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
 import { PHASES } from '../../../verdict/model/phases.js';
+import { ROLE_NAMES } from '../../../verdict/report/hit-hosts.js';
 
 export const CAMPAIGN_STYLE = `${CHART_STYLE}${STRIP_STYLE}li{margin:0 0 6px}
 #rounds th,#rounds td{overflow-wrap:normal;white-space:nowrap}#rounds th{white-space:normal}
@@ -240,6 +241,7 @@ function rounds(result: CampaignResult): Block {
       formatRoundOutages(round),
       isBusy(round) && strong('busy', 'inconclusive'),
       `${round.leader.before ?? '–'} → ${round.leader.after ?? '–'}`,
+      (round.hitHosts ?? []).flatMap(({ roles }) => roles.map((role) => ROLE_NAMES[role])).join(', '),
       `${Math.round(round.loopShare * 100)} %`,
       duration(round.sinceLoopMs),
       String(round.seed),
@@ -253,6 +255,7 @@ function rounds(result: CampaignResult): Block {
     ...numbers('harmless cut', 'write outage'),
     'machine',
     'leader',
+    'the fault also hit',
     ...injection,
   ];
   // Below the table, since a column of sentences would be too narrow on paper.

@@ -1,6 +1,6 @@
 import { modelOf } from '../../../cluster/components/router-models.js';
 import { formatStamp } from '../../../core/harness-version.js';
-import { formatList } from '../../../core/words.js';
+import { capitalize, formatList } from '../../../core/words.js';
 import { clusterSection } from '../../../verdict/report/cluster-section.js';
 import type { Block, Row, Section } from '../../../verdict/report/document/model.js';
 import { plural } from '../../../core/units.js';
@@ -9,7 +9,9 @@ import { label } from '../../../verdict/report/result/lines.js';
 import type { Setup } from '../campaign.js';
 import { nameCell } from '../names.js';
 import { describeTimers } from './configurations.js';
-import { listDistinct, type Entry } from './entries.js';
+import { listDistinct, listGroups, type Entry } from './entries.js';
+import { formatStatistic } from '../format-measures.js';
+import { groupRounds } from '../groups.js';
 
 /** The report lists the others. */
 const MOST_NAMED = 3;
@@ -20,7 +22,13 @@ export function listSetupRows(entries: readonly Entry[]): Row[] {
     label(name, ...listDistinct(entries, describe));
   const files = [...new Set(entries.map(nameFiles))];
   const hasFiles = entries.some(({ campaign }) => campaign.stackFile !== undefined || 'stack' in campaign.matrix);
+  const hosts = entries.flatMap(({ cell }) => cell.rounds).flatMap(({ hitHosts = [] }) => hitHosts);
   return [
+    label(
+      hosts.every(({ isKilled }) => isKilled) ? 'Died' : 'Hit',
+      ...listDistinct(entries, describeLosses),
+      ...listDistinct(entries, describeGroups),
+    ),
     label(hasFiles ? 'Files' : 'Tested', formatList(files)),
     row('Cluster', describeCluster),
     row('Timers', ({ cell }) => describeTimers(cell)),
@@ -28,6 +36,19 @@ export function listSetupRows(entries: readonly Entry[]): Row[] {
     row('Assumed', ({ cell }) => nameDifferences(cell.setup, true)),
     row('Left out', ({ cell }) => nameDifferences(cell.setup, false)),
   ];
+}
+
+function describeLosses({ cell }: Entry): string {
+  const { common } = groupRounds(cell.rounds);
+  return common.length > 0 ? `In every round, ${common.join(', and ')}.` : '';
+}
+
+function describeGroups(entry: Entry): string {
+  const sentences = listGroups(entry).map(({ name, cell, distribution }) => {
+    const share = `${capitalize(name)} in ${plural(cell.rounds.length, 'round')}`;
+    return distribution ? `${share}: ${formatStatistic(distribution, 'p50Ms')}.` : `${share}.`;
+  });
+  return sentences.join(' ');
 }
 
 function nameFiles({ campaign, cell }: Entry): string {

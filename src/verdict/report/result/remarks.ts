@@ -7,6 +7,7 @@ import type { NotTested } from '../../explain/not-tested.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { describeDeadCommands } from '../dead-commands.js';
 import type { Block, Row } from '../document/model.js';
+import { describeDeadHosts } from '../hit-hosts.js';
 import { tellingBugs } from '../known-bugs.js';
 import { describeUntried } from '../placement.js';
 import { columns, oneLine, wrap } from '../terminal/text.js';
@@ -19,6 +20,8 @@ import { FULL_ROOM } from './room.js';
 export interface Remark extends Omit<NotTested, 'text'> {
   name: string;
   text: string;
+  /** A terminal leaves it to the report. */
+  isMinor?: boolean;
 }
 
 type Scope = Pick<RunResult, 'accepted' | 'notTested'>;
@@ -31,6 +34,7 @@ export function listRemarks(result: RunResult): Remark[] {
   const untried = placement ? describeUntried(placement) : [];
   const versions = [result.unsupportedVersions, result.untestedVersions];
   return [
+    ...listDeadHosts(result),
     ...nameTexts('Changed', ...differences.map(({ text }) => text)),
     ...nameTexts('Warning', result.isRetracted && result.cause),
     ...nameTexts('On call', result.verdict !== 'pass' && !result.isApplicationTest && act),
@@ -44,6 +48,12 @@ export function listRemarks(result: RunResult): Remark[] {
   ];
 }
 
+/** A pass has few lines. It needs none for a fault that killed only its target, or a site that a row names. */
+function listDeadHosts({ hitHosts = [], verdict, sites }: RunResult): Remark[] {
+  const isPlain = hitHosts.flatMap(({ nodes }) => nodes).length === 1 || Boolean(sites?.lost.length);
+  return nameTexts('Died', describeDeadHosts(hitHosts)).map((one) => ({ ...one, isMinor: isPlain && verdict === 'pass' }));
+}
+
 /** The rows of remarks. A terminal shows the first few notes, and the report has all. */
 export function drawRemarks(remarks: readonly Remark[], context: ResultContext): Row[] {
   const { room = FULL_ROOM, isWhole } = context;
@@ -55,6 +65,7 @@ export function drawRemarks(remarks: readonly Remark[], context: ResultContext):
   const rows = [...plain].map(([name, same]): Row => {
     const texts = same.map(({ text, at }) => addLines(text, at));
     const inFull = same.map(({ text, detail = text, at }) => addLines(detail, at));
+    if (!isWhole && same.every(({ isMinor }) => isMinor)) return [name, inReport(label(name, ...inFull)[1])];
     if (name === 'Known bug' || name === 'Hazard') return [name, texts.map((text) => linkManual(text, context))];
     const isShort = name === 'Note' || name === 'Not tested' || (name === 'Seen' && !room.hasAllRows);
     if (isWhole || !isShort) return label(name, ...inFull);
