@@ -120,6 +120,23 @@ describe('a dead leader', () => {
     expect(loaded.map(({ isWorstCase }) => isWorstCase)).toEqual([true, undefined]);
   });
 
+  it('stops alone in an orderly stop', async () => {
+    expect((await load('leader-stop', sharing)).steps[0]).not.toHaveProperty('wholeHost');
+  });
+
+  it("stops with its host if the user's scenario says so, except on a real cluster", async () => {
+    const steps = [{ fault: 'stop', target: 'leader', wholeHost: true, hold: 'until-failover' }] as const;
+    const input = { name: 'mine', steps: [...steps], expect: { leader: 'any', writeOutage: 'any' } } as const;
+    const own = await loadToRun({ ...input, steps: [...steps] }, sharing);
+    expect(own.steps).toMatchObject(steps);
+    const stack = usersStack({ sharesHosts: true });
+    const context = {
+      topology: topologyOfProject(stack.project as ProjectDescription),
+      profile: await loadProfile('fast'),
+    };
+    expect(checkScenario({ ...own, stack }, context).map(({ path }) => path)).toEqual([['steps', 0, 'wholeHost']]);
+  });
+
   it('is hit as written on a real cluster', async () => {
     const choices = { userStack: usersStack({ sharesHosts: true }), ...limit };
     expect((await load('leader-kill', choices)).steps).toEqual((await load('leader-kill', {})).steps);

@@ -103,7 +103,9 @@ export function silencesStandby(step: FaultStep): boolean {
 /** Whether the fault is one of a node's whole host, although a twin gives each program a container of its own. */
 function hitsHost(step: FaultStep): boolean {
   const isOfNode = ['leader', 'replica', 'sync-standby'].includes(findPart(step.target) ?? '');
-  return isOfNode && traitsOf(step).takesNodeAway && 'wholeHost' in faultOf(step).parameters.shape;
+  const { parameters, waitsForStop } = faultOf(step);
+  // An orderly stop is that of one program.
+  return isOfNode && traitsOf(step).takesNodeAway && !waitsForStop && 'wholeHost' in parameters.shape;
 }
 
 /** Whether some programs of the twin stand for ones that share a host. A real host fails as a whole anyway. */

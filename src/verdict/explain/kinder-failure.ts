@@ -27,5 +27,7 @@ export function describeKinderMoment(analysis: Analysis): string | undefined {
     return isHeld && effective && healing && healing.t - effective.t < BRIEF_BELOW_MS;
   });
   const wasSurvived = hasBriefFault && analysis.failovers.length === 0;
-  return isAsWritten(analysis) && wasSurvived ? 'The worst moment of a brief fault. Built-in scenarios try it.' : undefined;
+  return isAsWritten(analysis) && wasSurvived
+    ? 'The worst moment of a brief fault. Built-in scenarios try it.'
+    : undefined;
 }

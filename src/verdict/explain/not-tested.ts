@@ -27,7 +27,13 @@ export interface NotTested {
 /** Lists what the run itself knows to lie beyond its worst case. */
 export function listNotTested(analysis: Analysis, hasFailed: boolean): NotTested[] {
   // Where our fault was kinder than the real one, a failure stands.
-  const ofPass = [describeKinderPlace, describeKinderMoment, describeHeardDeath, describeSparedClients, describeStoppedHost];
+  const ofPass = [
+    describeKinderPlace,
+    describeKinderMoment,
+    describeHeardDeath,
+    describeSparedClients,
+    describeStoppedHost,
+  ];
   const describers = [
     describeLaggingReplica,
     describeMomentOfLoss,

@@ -1,12 +1,14 @@
 import { z } from 'zod';
 import { defineFault } from '../define-fault.js';
 import { durationOr } from '../../../core/duration.js';
+import { wholeHost } from '../target-schema.js';
 
 export const stop = defineFault({
   name: 'stop',
   description: 'Stops the container gracefully, with SIGTERM and then SIGKILL after `grace`.',
   parameters: z.strictObject({
     grace: durationOr('60s', 'How long the stop may take before the container is killed.'),
+    wholeHost,
   }),
   targets: 'any',
   peers: [],

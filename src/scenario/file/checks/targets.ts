@@ -90,7 +90,16 @@ export function targetIssues(scenario: Scenario, context: StackContext): Issue[]
       stack,
     );
   });
-  return [...singleSteps(scenario.steps).flatMap((numbered) => listIssues(numbered, context.topology)), ...issues];
+  const steps = singleSteps(scenario.steps);
+  const ofHosts = scenario.stack.project ? steps.flatMap(refuseStopOfHost) : [];
+  return [...steps.flatMap((numbered) => listIssues(numbered, context.topology)), ...issues, ...ofHosts];
+}
+
+/** A stop reaches one unit or container, and the plan that a user consents to would name only that. */
+function refuseStopOfHost({ step, path }: NumberedStep): Issue[] {
+  const stopsHost = 'fault' in step && faultOf(step).waitsForStop && 'wholeHost' in step && step.wholeHost === true;
+  const message = 'expected a test cluster for the stop of a whole host; on your own, list its programs as the target';
+  return stopsHost ? [{ path: [...path, 'wholeHost'], message }] : [];
 }
 
 /** Lists where only one node makes sense, and lists that ask for more nodes than there are. */

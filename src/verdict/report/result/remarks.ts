@@ -51,7 +51,10 @@ export function listRemarks(result: RunResult): Remark[] {
 /** A pass has few lines. It needs none for a fault that killed only its target, or a site that a row names. */
 function listDeadHosts({ hitHosts = [], verdict, sites }: RunResult): Remark[] {
   const isPlain = hitHosts.flatMap(({ nodes }) => nodes).length === 1 || Boolean(sites?.lost.length);
-  return nameTexts('Died', describeDeadHosts(hitHosts)).map((one) => ({ ...one, isMinor: isPlain && verdict === 'pass' }));
+  return nameTexts('Died', describeDeadHosts(hitHosts)).map((one) => ({
+    ...one,
+    isMinor: isPlain && verdict === 'pass',
+  }));
 }
 
 /** The rows of remarks. A terminal shows the first few notes, and the report has all. */
