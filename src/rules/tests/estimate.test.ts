@@ -46,12 +46,12 @@ it.each([
 );
 
 it.each(['replica-network-loss', 'replica-kill', 'replica-postgres-stop'])(
-  'with a limit, %s hits the standby that commits wait for',
+  'with and without a limit, %s hits the standby that commits wait for',
   async (name) => {
     const findStep = async (rtoMs?: number) => (await prepare(name, all(), rtoMs)).steps[0];
     expect([await findStep(35_000), await findStep()]).toMatchObject([
       { target: 'commit-standby' },
-      { target: 'any-replica' },
+      { target: 'commit-standby' },
     ]);
   },
 );

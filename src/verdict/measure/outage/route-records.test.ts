@@ -9,6 +9,16 @@ import { applyWorstCase, listRouteOutages, shareTimers, sortByWorstCase } from '
 const listRecords = (builder: HistoryBuilder) =>
   analyse(askWorstCase(60_000), builder.events()).routeOutages[0].records;
 
+it.each([
+  ['a failure of the list', { isWorstCase: true }, true],
+  ['a side of a change', { sideOf: { change: '..', against: 'main', isBase: false, command: '' } }, true],
+  ["the user's own scenario", {}, false],
+] as const)('counts the unused timers without a limit in %s', (_what, more, isCounted) => {
+  const scenario = askWorstCase(0, {}, { isWorstCase: undefined, userOptions: undefined, ...more });
+  const [{ timers }] = analyse(scenario, timeOutage().events()).routeOutages[0].records;
+  expect(timers.some(({ unusedMs }) => unusedMs > 0)).toBe(isCounted);
+});
+
 describe('the records of a route', () => {
   const interrupt = (builder: HistoryBuilder, from: number, to: number) =>
     builder
@@ -96,6 +106,6 @@ it("each route is measured once, the load's first", () => {
 
 it('records are in the order of their worst case, and not of their measurement', () => {
   const longer = { parts: [span(0, 5000)], timers: [] };
-  const worse = { parts: [span(0, 4000)], timers: [{ unusedMs: 2000 }] };
+  const worse = { parts: [span(0, 4000)], timers: [{ unusedMs: 2000, settings: [] }] };
   expect(sortByWorstCase([longer, worse])).toEqual([worse, longer]);
 });

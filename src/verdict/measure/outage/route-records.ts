@@ -85,7 +85,9 @@ function recordDowntime(
     lateMs: harness.late.length > 0 ? harness.maxLoopDelayMs : undefined,
     evidence: first ? [last.id, first.id] : [last.id],
   };
-  return (analysis.scenario.isWorstCase ?? analysis.limits.writeOutage?.isWorstCase) ? record : dropUnused(record);
+  // Both sides of a change are compared by their worst cases, also in the user's own scenario.
+  const { isWorstCase, sideOf } = analysis.scenario;
+  return (isWorstCase ?? sideOf ?? analysis.limits.writeOutage?.isWorstCase) ? record : dropUnused(record);
 }
 
 /** Whether Patroni's supervisor had to start it again during the outage. */
