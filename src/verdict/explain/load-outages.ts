@@ -44,10 +44,22 @@ export function describeLoadWorstCase(result: Measured, measuredMs: number): str
 const LEAST_EXPLAINED_MS = 1000;
 
 /** The lines of the sum that leads from the measurement to the worst case, the largest term first. */
-export function listWorstCaseTerms(unused: readonly UnusedTimer[] = []): string[] {
-  if (unused.reduce((sum, { ms }) => sum + ms, 0) <= LEAST_EXPLAINED_MS) return [];
-  const terms = unused.filter(({ ms }) => ms >= LEAST_UNUSED_MS).sort((a, b) => b.ms - a.ms);
-  return terms.map(describeTerm);
+export function listWorstCaseTerms(worstMs: number, unused: readonly UnusedTimer[] = []): string[] {
+  const unusedMs = sumMs(unused);
+  const [largest, ...others] = unused.filter(({ ms }) => ms >= LEAST_UNUSED_MS).sort((a, b) => b.ms - a.ms);
+  if (!largest || unusedMs <= LEAST_EXPLAINED_MS) return [];
+  const rounded = others.map((term) => ({ ...term, ms: roundToTenth(term.ms) }));
+  // The largest term takes the errors of rounding, so that the printed figures add up.
+  const restMs = roundToTenth(worstMs) - roundToTenth(worstMs - unusedMs) - sumMs(rounded);
+  return [{ ...largest, ms: restMs }, ...rounded].map(describeTerm);
+}
+
+function sumMs(terms: readonly UnusedTimer[]): number {
+  return terms.reduce((sum, { ms }) => sum + ms, 0);
+}
+
+function roundToTenth(ms: number): number {
+  return 100 * Math.round(ms / 100);
 }
 
 /** "+ 0.9 s if the leader fails right after renewing its key (ttl, db1.yml:10)" */

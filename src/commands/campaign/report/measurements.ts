@@ -90,7 +90,7 @@ function measureOutage({ cell, main, distribution, campaign }: Entry, told: Told
   };
   const worst = cell.rounds.some(({ endlessWait }) => endlessWait) ? 'endless' : findWorstMs(cell, distribution);
   const ofWorst = cell.rounds.find(({ worstOutageMs }) => worst !== undefined && worstOutageMs === worst);
-  const terms = listWorstCaseTerms(ofWorst?.unused);
+  const terms = listWorstCaseTerms(ofWorst?.worstOutageMs ?? 0, ofWorst?.unused);
   const source =
     ofWorst && terms.length > 0
       ? `which is round ${ofWorst.round} with ${formatDuration(ofWorst.writeOutageMs ?? 0)}`

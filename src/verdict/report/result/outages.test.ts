@@ -1,4 +1,6 @@
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { listWorstCaseTerms } from '../../explain/load-outages.js';
 import { judge } from '../../judge/judge.js';
 import { askWorstCase, timeOutage, type Timing } from '../../judge/testing/timed-outage.js';
 import { tellWriteOutage } from './outages.js';
@@ -27,4 +29,17 @@ it('names --set where that has overruled the line', () => {
 it('shows no sum for a second or less', () => {
   expect(tell({ keyGone: 29_600, admitted: 37_800 }).terms).toEqual([]);
   expect(tell({ keyGone: 29_400, admitted: 37_600 }).terms).toHaveLength(1);
+});
+
+it('prints figures that add up, whatever their rounding', () => {
+  const ms = fc.integer({ min: 1, max: 20_000 });
+  fc.assert(
+    fc.property(ms, fc.array(ms, { maxLength: 3 }), (measuredMs, others) => {
+      const unused = [1001, ...others].map((one) => ({ of: 'a timer', ms: one }));
+      const worstMs = unused.reduce((sum, one) => sum + one.ms, measuredMs);
+      const tenths = listWorstCaseTerms(worstMs, unused).map((term) => Math.round(10 * parseFloat(term.slice(2))));
+      expect(tenths.reduce((sum, one) => sum + one, Math.round(measuredMs / 100))).toBe(Math.round(worstMs / 100));
+    }),
+    { seed: 1 },
+  );
 });

@@ -28,7 +28,7 @@ export function tellWriteOutage(result: RunResult): ToldOutage | undefined {
   const expected = limitMs === undefined && verdict ? `expected ${check?.expected}` : undefined;
   const name = 'write outage';
   const [record] = listRecords(result, 'route');
-  const terms = worst.text && findWorstCase(record) ? listWorstCaseTerms(record?.unused) : [];
+  const terms = record && worst.text && findWorstCase(record) ? listWorstCaseTerms(record.worstMs, record.unused) : [];
   const sum = record && terms.length > 0 && `${duration(record.measuredMs)}, and ${duration(record.worstMs)} at worst`;
   const calculated = worst.text && `${worst.text}, ${CALCULATED}`;
   const ofHeading = worst.isDeciding && verdict === 'fail' && `over the limit at worst, ${CALCULATED}`;
