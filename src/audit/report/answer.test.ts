@@ -148,11 +148,11 @@ describe('the drills', () => {
     const html = toHtml(auditPage({ ...failed, runbook: { ...runbook, remaining: [], repeated } }, failed.runs));
     expect(html.match(/class="costs"/g)).toHaveLength(1);
     const numberOf = (pattern: RegExp): number => Number(pattern.exec(html)?.[1]);
-    const rto = numberOf(/class="limit" x1="(\d+)"/) - numberOf(/class="bar missed" x="(\d+)"/);
+    const rto = numberOf(/class="limit" x1="([\d.]+)%"/);
     const secondsOf = (style: string): number =>
-      Math.round((45 * numberOf(new RegExp(`class="${style}"[^>]*width="(\\d+)"`))) / rto);
+      Math.round((45 * numberOf(new RegExp(`class="${style}"[^>]*width="([\\d.]+)%"`))) / rto);
     expect(['bar missed', 'bar ', 'compared'].map(secondsOf)).toEqual([60, 10, 15]);
-    expect(html).toMatch(/class="end bad".*>7</);
+    expect(html).toMatch(/class="count bad".*>7</);
   });
 
   it('that are left out take one line for each reason, and without any there is no section', async () => {

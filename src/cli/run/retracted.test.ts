@@ -5,6 +5,8 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
 import { ExitCode } from '../../core/errors.js';
 import { packageRoot } from '../../core/paths.js';
+import { applyRetraction } from '../../verdict/report/retracted.js';
+import { exampleRun } from '../../verdict/report/testing/example.js';
 import { replayCommand } from './replay.js';
 import { reportCommand } from './report.js';
 
@@ -29,7 +31,18 @@ it('counts a retracted run as inconclusive in replay, in its report and in the i
   writeFileSync(join(folder, 'history.ndjson'), gunzipSync(readFileSync(join(folder, 'history.ndjson.gz'))));
   const retracted = { verdict: 'inconclusive', isRetracted: true };
   expect(JSON.parse((await replayCommand(folder, { json: true })).stdout)).toMatchObject(retracted);
+  expect((await replayCommand(folder, {})).stdout.match(/Repeat this run/g)).toHaveLength(1);
   expect((await reportCommand([folder], {})).exitCode).toBe(ExitCode.inconclusive);
   expect(JSON.parse(readFileSync(join(folder, 'run.json'), 'utf8'))).toMatchObject(retracted);
   expect((await reportCommand([folder], { out: folder })).stdout).toContain('retracted');
+});
+
+it.each([
+  ['patroni3 tags.nofailover', 'true', 'inconclusive'],
+  ['patroni3 tags.nofailover', 'false', 'pass'],
+  ['db3 tags.nofailover', 'true', 'pass'],
+])('counts a pass of 0.17.0 on db1 with %s %s as %s', (name, value, verdict) => {
+  const { result } = exampleRun();
+  const changes = { recordedBy: ['0.17.0'], leader: { before: 'db1', after: 'db2' }, settings: { [name]: value } };
+  expect(applyRetraction({ ...result, ...changes }).verdict).toBe(verdict);
 });

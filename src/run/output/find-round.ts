@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
 import { z } from 'zod';
+import { write } from '../../core/output.js';
 import type { Parent } from '../../verdict/report/run-document.js';
 
 /** `rounds/03`, or with a matrix `rounds/2-ttl=20/03-repeat-1`. */
@@ -22,6 +23,11 @@ export async function findRound(directory: string): Promise<Parent | undefined> 
       anchor: 'rounds',
     },
   };
+}
+
+/** Lets `findRound` know the rounds in a worker's folder, which has no whole campaign. @throws as write */
+export function noteCellNames(folder: string, cells: readonly { name: string }[]): Promise<void> {
+  return write(join(folder, 'campaign.json'), JSON.stringify(namesSchema.parse({ cells })));
 }
 
 async function readCellName(file: string, number: number): Promise<string> {

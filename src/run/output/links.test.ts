@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { writeTree } from '../../deployment/sources/testing/write-tree.js';
 import { exampleRun } from '../../verdict/report/testing/example.js';
 import { makeRunDirectory } from './directory.js';
+import { noteCellNames } from './find-round.js';
 import { foundRun } from './find-runs.js';
 import { writeReports } from './reports.js';
 import { writeIndex } from './write-index.js';
@@ -21,7 +22,8 @@ it.for([
   ['rounds/2-stack=new.yml/11-repeat-1', 'round 11 with new.yml, repeat 1'],
 ] as const)('the page in %s names its round, and links to its campaign', async ([path, name]) => {
   const cells = [{ name: 'stack=now.yml' }, { name: 'stack=new.yml' }];
-  const campaign = writeTree({ 'campaign.json': JSON.stringify({ cells }), 'report.html': '' });
+  const campaign = writeTree({ 'report.html': '' });
+  await noteCellNames(campaign, cells);
   const directory = makeRunDirectory(join(campaign, path));
   await writeReports(directory, result, events);
   expect(readFileSync(directory.file('report.html'), 'utf8')).toContain(

@@ -27,6 +27,10 @@ describe.each([
     expect(text).not.toContain('<i>orders');
   });
 
+  it('says whose outage the heading has', () => {
+    expect(renderTest()).toMatch(/passed its checks\. The harness\S+ own writes were down/);
+  });
+
   it('says that an error was uncaught', () => {
     expect(renderTest({ message: 'terminated', isUncaught: true })).toMatch(/FAIL.*Uncaught: terminated/s);
   });
@@ -36,4 +40,17 @@ describe.each([
     expect(text).toMatch(/The test reported no error.*The cluster meanwhile/s);
     expect(text).not.toMatch(/run it again|Known bugs|Where the time went|Other settings|unique key/);
   });
+});
+
+it("gives no id twice on a service's page, and prints no note twice", () => {
+  const events = leaderKill().events();
+  const result = judge({ ...scenario(), testExpects: [] }, events);
+  const [route, note] = [{ hops: [], to: 'leader' as const }, 'The load was lowered.'];
+  const hosts = [{ name: '192.0.2.21', programs: [{ program: 'etcd', id: 'dcs1' }] }];
+  const understood = { hosts, writes: route, reads: route };
+  const html = renderHtml({ ...result, understood, notes: [note], details: `${result.details} ${note}` }, events);
+  const ids = html.match(/ id="[^"]+"/g) ?? [];
+  expect(ids).toEqual([...new Set(ids)]);
+  expect(html.split(note)).toHaveLength(2);
+  expect(html).toMatch(/192\.0\.2\.21.*etcd \(etcd1\)/);
 });

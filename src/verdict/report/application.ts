@@ -2,9 +2,9 @@ import type { HistoryEvent } from '../../history/events.js';
 import { describeFault } from '../measure/describe-fault.js';
 import type { RunResult } from '../explain/run-result.js';
 import { coded, type Block, type Section } from './document/model.js';
-import { moment } from './format.js';
+import { findClock, formatMoment } from './clock.js';
 
-export const OWN_FIGURES = "These figures are from the harness's own writes and reads, not from the application's.";
+export const OWN_FIGURES = "This timeline shows the harness's own writes and reads, not the application's.";
 
 const ON_RETRIES =
   'The application could not know that these commits had succeeded, so a blind retry repeats them. Give a write one unique key for all its tries, and use `ON CONFLICT DO NOTHING`.';
@@ -27,7 +27,7 @@ export function faultsSection(result: RunResult, events: readonly HistoryEvent[]
     const seen = event.lostAnswers
       ? 'the commits below succeeded, and their sessions ended before the answer'
       : event.proof;
-    const when = event.stage === 'failed' ? 'took no effect' : `at ${moment(event.t)}`;
+    const when = event.stage === 'failed' ? 'took no effect' : `at ${formatMoment(event.t, findClock(result))}`;
     return `${describeFault(event)} of ${event.node} ${when}: ${seen ?? 'proven'}`;
   });
   const lost = stages.flatMap(({ lostAnswers = [] }) => lostAnswers);

@@ -133,6 +133,25 @@ describe.skipIf(lacksChromium())('report.html in a browser', () => {
     },
   );
 
+  test("the index's chart fits a phone, and the limit's line crosses no figure", async () => {
+    const runs = ['leader-kill', 'etcd-quorum-loss', 'leader-network-loss'].map((scenario) => ({
+      path: scenario,
+      hasReport: true,
+      result: { ...exampleRun().result, scenario, tags: ['acceptance'], userOptions: { rtoMs: 25_000 } },
+    }));
+    const html = toHtml(indexPage(runs));
+    for (const width of [390, 1280]) {
+      const { page } = await openPage('chart', html, { width, scheme: 'light' });
+      const row = page.locator('.costs .run').first();
+      const parts = ['.value', 'line.limit', '.bar:not(.worst)'];
+      const [figure, limit, bar] = await Promise.all(parts.map((part) => row.locator(part).boundingBox()));
+      if (!figure || !limit || !bar) throw new Error('a part of the chart is not drawn');
+      for (const box of [figure, limit, bar]) expect(box.x + box.width).toBeLessThan(width);
+      expect(figure.height).toBeGreaterThan(14);
+      expect(figure.x > limit.x || figure.y + figure.height <= limit.y + 1).toBe(true);
+    }
+  });
+
   test('dark is dark and light is light', async () => {
     const lightness = async (scheme: 'light' | 'dark') => {
       const { page } = await open('pass', { width: 1280, scheme });
@@ -148,7 +167,7 @@ describe.skipIf(lacksChromium())('report.html in a browser', () => {
     const row = page.locator('.waterfall .row', { hasText: 'wait for the leader key' });
     const tip = row.locator('.tip');
     expect(await tip.isVisible()).toBe(false);
-    expect(await row.locator('svg title').first().textContent()).toContain('T3 at 27.400 s ± 12 ms by etcd-watch');
+    expect(await row.locator('svg title').first().textContent()).toContain('T3 at 19.400 s ± 12 ms by etcd-watch');
     await row.focus();
     expect(await tip.isVisible()).toBe(true);
     expect(await tip.textContent()).toContain('Seen: T0');

@@ -1,3 +1,4 @@
+import { isDcs } from '../../cluster/components/dcs-models.js';
 import { listTableRows, type ClusterTable } from '../../cluster/topology/cluster-table.js';
 import { formatList } from '../../core/words.js';
 import { coded, soft, strong, type Block } from './document/model.js';
@@ -21,8 +22,21 @@ export function drawTables(configurations: Configurations): Block[] | false {
   return [
     tables.map(({ table, names }) => [
       groups.length > 1 && strong(formatList([...names])),
-      { rows: listTableRows(table) },
+      { rows: listTableRows(nameDcsMembers(table)) },
     ]),
     soft(coded(['The programs of a host die together. ? marks a guess.', ...steps].join(' '))),
   ];
+}
+
+/** Gives each member of the DCS the name that it has in the rest of a page, and in `logs/`. */
+function nameDcsMembers(table: ClusterTable): ClusterTable {
+  const hosts = table.hosts.map((host) => ({
+    ...host,
+    programs: host.programs.map((one) => {
+      const member = one.id.replace(/^dcs/, one.program);
+      const isOfDcs = isDcs(one.program);
+      return isOfDcs && member !== host.name ? { ...one, member } : one;
+    }),
+  }));
+  return { ...table, hosts };
 }

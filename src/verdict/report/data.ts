@@ -4,10 +4,11 @@ import type { DataResult } from '../measure/rejoin/data.js';
 import { formatBytes, plural } from '../../core/units.js';
 import { WORK_LABELS } from '../model/recovery-work.js';
 import type { RunResult } from '../explain/run-result.js';
-import { duration, moment } from './format.js';
+import { duration } from './format.js';
+import { findClock, formatMoment, type Clocked } from './clock.js';
 import { footnote, numbers, type Section } from './document/model.js';
 
-type WithData = Pick<RunResult, 'data'>;
+type WithData = Pick<RunResult, 'data'> & Clocked;
 
 const WORK_NOTE =
   'This work has no upper bound: it grows with the data and the WAL. Predicted bounds include it as measured here.';
@@ -33,13 +34,13 @@ function describeBackground(background: NonNullable<DataResult['background']>): 
 }
 
 /** Of each piece of recovery work: its kind, node, size, length and start. */
-function workRows({ data }: WithData): string[][] {
-  return (data?.work ?? []).map(({ kind, node, bytes, ms, fromMs }) => [
+function workRows(result: WithData): string[][] {
+  return (result.data?.work ?? []).map(({ kind, node, bytes, ms, fromMs }) => [
     WORK_LABELS[kind],
     node,
     size(bytes),
     ms === null ? 'did not end' : duration(ms),
-    moment(fromMs),
+    formatMoment(fromMs, findClock(result)),
   ]);
 }
 

@@ -7,6 +7,7 @@ import { soft, strong, type Block, type Row, type Section, type Text } from './d
 import { wrap } from './terminal/text.js';
 import type { Interval } from '../../core/interval.js';
 import { plural } from '../../core/units.js';
+import { findClock, nameAxis } from './clock.js';
 import { locateLog } from './log-file.js';
 
 type Clock = Pick<Decisions, 'faultMs'>;
@@ -38,8 +39,7 @@ export function decisionsExcerpt(result: RunResult, beside: readonly string[] = 
   if (!decisions?.excerpt) return false;
   const { excerpt, nodes } = decisions;
   const { lines } = excerpt;
-  const quotes = lines.filter(({ isInCause }) => !isInCause);
-  const rows = quotes.map((quote): Row => {
+  const rows = lines.map((quote): Row => {
     const place = soft([
       `(${formatCount(quote)}${formatSpan(quote, decisions)}, `,
       linkLine(result, quote, beside),
@@ -52,10 +52,10 @@ export function decisionsExcerpt(result: RunResult, beside: readonly string[] = 
     return state === '' ? [] : [[one.node, soft(state)]];
   });
   const page = [
-    rows.length > 0 && strong('What is new in the logs, in seconds after the fault'),
+    rows.length > 0 && strong(`What is new in the logs, in ${nameAxis(findClock(result))}`),
     { rows },
     ...describeSettings(lines),
-    lines.length === 0 && describeNoNews(decisions),
+    lines.length === 0 && describeNoNews(result),
     { rows: states },
   ];
   return [
@@ -69,7 +69,8 @@ export function decisionsExcerpt(result: RunResult, beside: readonly string[] = 
  * The excerpt for a terminal: the best quotes that fit, in order of time, and the settings that they are about.
  * The best one and the most repeated error are always shown. Routine lines are left to the page.
  */
-export function listExcerptLines({ decisions, causes = [] }: RunResult): string[] {
+export function listExcerptLines(result: RunResult): string[] {
+  const { decisions, causes = [] } = result;
   if (!decisions?.excerpt) return [];
   const all = decisions.excerpt.lines.filter(({ isRoutine, isInCause }) => isInCause ?? !isRoutine);
   const format = (shown: readonly ExcerptLine[]): string[] => [
@@ -86,7 +87,7 @@ export function listExcerptLines({ decisions, causes = [] }: RunResult): string[
     shown.push(line);
   }
   const isExplained = causes.some(({ explanation, state }) => (explanation ?? state) !== undefined);
-  return all.length > 0 || isExplained ? format(shown) : describeNoNews(decisions);
+  return all.length > 0 || isExplained ? format(shown) : describeNoNews(result);
 }
 
 /** What a cause that needs no excerpt still lacks: the most repeated error, and the settings that its quotes are about. */
@@ -111,13 +112,14 @@ function describeSettings(lines: readonly ExcerptLine[]): string[] {
   return texts.length > 0 ? [`In force: ${[...new Set(texts)].join(', ')}.`] : [];
 }
 
-function describeNoNews(decisions: Decisions): string[] {
+function describeNoNews(result: RunResult): string[] {
+  const { decisions } = result;
+  if (!decisions?.excerpt) return [];
   const { excerpt, nodes, hasAllLevels, overflows } = decisions;
-  if (!excerpt) return [];
   const isComplete = hasAllLevels && !overflows && nodes.every(({ lacksInfo }) => lacksInfo !== 'log-unread');
   const subject = isComplete ? 'The logs have' : 'The recorded part of the logs has';
   return [
-    `${subject} no kind of line that healthy failovers lack, up to ${seconds(excerpt.toMs, decisions)} s after the fault.`,
+    `${subject} no kind of line that healthy failovers lack, up to ${seconds(excerpt.toMs, decisions)} s after ${findClock(result).name}.`,
   ];
 }
 
@@ -138,7 +140,7 @@ export function decisionsSection(result: RunResult, beside: readonly string[]): 
     ];
     return { title: one.node, blocks, foldedIn: ['html'] };
   });
-  const blocks = [soft('Times count from the fault.'), describeGaps(decisions, result), ofNodes];
+  const blocks = [describeGaps(decisions, result), ofNodes];
   return { id: 'decisions', title: 'What each node decided', blocks, foldedIn: ['markdown'] };
 }
 

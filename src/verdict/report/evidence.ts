@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../explain/run-result.js';
 import { describeEvent } from './describe.js';
 import { numbers, onPage, type Section, type Table, type Text } from './document/model.js';
-import { moment } from './format.js';
+import { findClock, formatMoment, type PageClock } from './clock.js';
 import { markup, type Markup } from './html/escape.js';
 import { shownFailovers } from './shape/failovers.js';
 import { milestonesSeen } from './shape/milestones-and-phases.js';
@@ -41,10 +41,15 @@ export function linkEvents(ids: readonly number[], shown: Shown, total?: number)
 }
 
 /** Those of the events that are shown, each linked to its line of the history. */
-export function eventTable(ids: readonly number[], shown: Shown): Table {
+export function eventTable(ids: readonly number[], shown: Shown, clock: PageClock): Table {
   const cells = ids
     .flatMap((id) => shown.get(id) ?? [])
-    .map((event) => [{ text: linkEvents([event.id], shown) }, moment(event.t), event.src, describeEvent(event)]);
+    .map((event) => [
+      { text: linkEvents([event.id], shown) },
+      formatMoment(event.t, clock),
+      event.src,
+      describeEvent(event),
+    ]);
   return { columns: EVENT_COLUMNS, cells };
 }
 
@@ -53,13 +58,18 @@ export function formatCheckAnchor({ name }: Check): string {
 }
 
 /** The events behind each check that did not pass. The page also has all shown events, in order of time. */
-export function evidenceSection({ checks }: RunResult, shown: Shown): Section {
-  const open = checks
+export function evidenceSection(result: RunResult, shown: Shown): Section {
+  const clock = findClock(result);
+  const open = result.checks
     .filter(({ verdict }) => verdict !== 'pass')
-    .map((check) => ({ id: formatCheckAnchor(check), title: check.name, blocks: eventTable(check.evidence, shown) }));
+    .map((check) => ({
+      id: formatCheckAnchor(check),
+      title: check.name,
+      blocks: eventTable(check.evidence, shown, clock),
+    }));
   const cells = [...shown.values()]
     .sort((a, b) => a.t - b.t || a.id - b.id)
-    .map((event) => [`#${event.id}`, moment(event.t), event.src, drawRawLine(event)]);
+    .map((event) => [`#${event.id}`, formatMoment(event.t, clock), event.src, drawRawLine(event)]);
   const all = { title: 'All events that this page cites', blocks: onPage({ columns: EVENT_COLUMNS, cells }) };
   return { id: 'evidence', title: 'Evidence', foldedIn: ['markdown', 'terminal'], blocks: [open, all] };
 }

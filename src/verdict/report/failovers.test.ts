@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatDuration } from '../../core/units.js';
 import { judge } from '../judge/judge.js';
 import { leaderKill, scenario } from '../judge/testing/cases.js';
 import type { HistoryBuilder } from '../judge/testing/history.js';
@@ -44,6 +45,24 @@ describe('a run of two failovers', () => {
       expect(terminal).toContain(`${title}\n    phase `);
     }
     expect(count(terminal, '    wait for the leader key ')).toBe(2);
+  });
+
+  it('has one clock, which begins at the first fault', () => {
+    const [firstMs = NaN, secondMs = NaN] = result.faults.map(({ effectiveAtMs }) => effectiveAtMs ?? NaN);
+    expect(new Set(html.match(/seconds (?:after|since) [\w ]+/g))).toEqual(new Set(['seconds after the first fault']));
+    expect(html).toContain(`patroni2 at ${formatDuration(secondMs - firstMs)}.`);
+    // The second chart's labels lie after the second fault, and each place gives the promotion the same time.
+    const [, , chart = ''] = html.split('<div class="waterfall">');
+    const ticks = chart.split('<p class="legend">')[0]?.match(/(?<=>)\d+(?= s<\/text>)/g) ?? [];
+    expect(Number(ticks[0]) * 1000).toBeGreaterThanOrEqual(secondMs - firstMs - 1000);
+    const promotedMs = result.failovers[1]?.milestones.T6?.atMs ?? NaN;
+    expect(count(html, `${((promotedMs - firstMs) / 1000).toFixed(3)} s`)).toBeGreaterThanOrEqual(4);
+    expect(html).not.toMatch(new RegExp(`T6[^<]* ${(promotedMs / 1000).toFixed(3)} s`));
+  });
+
+  it('has a row for reads that were down, also where they have missed no limit', () => {
+    const failed: RunResult = { ...result, verdict: 'fail', timings: { ...result.timings, readOutageMs: 18_000 } };
+    expect(renderMarkdown(failed, []).split('<details')[0]).toMatch(/reads.*down for 18\.0 s/);
   });
 
   it('tells of its outages alike everywhere', () => {

@@ -83,11 +83,6 @@ export function tenths(ms: number | null | undefined): string {
   return `${ms < 0 ? '−' : ''}${Math.abs(ms).toFixed(1)} ms`;
 }
 
-/** A time since the start of the run: "27.400 s"; a dash if the event never happened. */
-export function moment(ms: number | null | undefined): string {
-  return typeof ms === 'number' && Number.isFinite(ms) ? `${(ms / 1000).toFixed(3)} s` : UNKNOWN;
-}
-
 /** A count with grouped digits: "12,345"; a dash if it is unknown. */
 export function count(value: number | null | undefined): string {
   if (typeof value !== 'number' || !Number.isFinite(value)) return UNKNOWN;

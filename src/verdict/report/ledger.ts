@@ -1,6 +1,7 @@
 import { describeRoute } from '../measure/routes/describe-route.js';
 import type { RunResult } from '../explain/run-result.js';
-import { numbers, onPage, type Block, type Section, type Span } from './document/model.js';
+import { numbers, onPage, type Block, type Section, type Span, type Table } from './document/model.js';
+import { findClock } from './clock.js';
 import { eventTable, linkEvents, type Shown } from './evidence.js';
 import { count, duration, formatCancelled, isLedgerOpen, isLedgerUnread, sawTooLittle } from './format.js';
 
@@ -38,7 +39,7 @@ export function ledgerSection(result: RunResult, shown: Shown): Section {
     { columns: ['writes', ...numbers(''), '', ''], cells, isCompact: true },
     isLedgerUnread(result) &&
       warn('What is there at the end could not be read for certain: see the check lost-writes.'),
-    listFirst('lost', writes.lost, evidence?.lost, shown),
+    listFirst('lost', writes.lost, eventTable(evidence?.lost ?? [], shown, findClock(result))),
     `${count(reads.succeeded)} of ${count(reads.attempted)} reads were answered${nodes}${stale}.`,
   ];
   return { id: 'ledger', title: 'Ledger', foldedIn: ['markdown'], blocks };
@@ -46,6 +47,7 @@ export function ledgerSection(result: RunResult, shown: Shown): Section {
 
 /** Whether two nodes took writes at once, and whether a connection was misrouted. */
 export function splitBrainSection(result: RunResult, shown: Shown): Section {
+  const tabulate = (ids: readonly number[] = []): Table => eventTable(ids, shown, findClock(result));
   const { splitBrain: found, misroutes, evidence } = result;
   const { staleWitness = [] } = evidence ?? {};
   const cells = [
@@ -62,8 +64,8 @@ export function splitBrainSection(result: RunResult, shown: Shown): Section {
   ];
   const blocks = [
     { columns: ['what', ...numbers('found')], cells, isCompact: true },
-    listFirst('stale writes', found.staleWrites, evidence?.staleWrites, shown),
-    listFirst('misrouted write sessions', misroutes.writeSessionsOnReplica, evidence?.misroutedWrites, shown),
+    listFirst('stale writes', found.staleWrites, tabulate(evidence?.staleWrites)),
+    listFirst('misrouted write sessions', misroutes.writeSessionsOnReplica, tabulate(evidence?.misroutedWrites)),
     sawTooLittle(result) && warn('Too little was seen: a zero here proves nothing.'),
   ];
   return { id: 'split-brain', title: 'Split-brain and misroutes', foldedIn: ['markdown'], blocks };
@@ -78,8 +80,7 @@ function warn(text: string): Span {
 }
 
 /** The first events of a longer list, in a table that can be unfolded. */
-function listFirst(what: string, total: number, ids: readonly number[] = [], shown: Shown): Block {
-  const table = eventTable(ids, shown);
+function listFirst(what: string, total: number, table: Table): Block {
   const some = total > table.cells.length ? `first ${table.cells.length} of ` : '';
   return onPage({ title: `the ${some}${count(total)} ${what}`, foldedIn: ['html'], blocks: table });
 }

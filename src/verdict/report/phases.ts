@@ -1,7 +1,8 @@
 import type { RunResult } from '../explain/run-result.js';
 import { numbers, onPage, soft, strong, type Block, type Section } from './document/model.js';
 import { linkEvents, type Shown } from './evidence.js';
-import { duration, MILESTONE_LABELS, moment, PHASE_LABELS, PHASE_NAMES } from './format.js';
+import { duration, MILESTONE_LABELS, PHASE_LABELS, PHASE_NAMES } from './format.js';
+import { findClock, formatMoment } from './clock.js';
 import { listFixRows } from './result/fixes.js';
 import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
 import { milestonesSeen, phasesSeen } from './shape/milestones-and-phases.js';
@@ -19,7 +20,12 @@ export function phasesSection(result: RunResult): Section {
   const failovers = forEachFailover(result, (timings) => {
     const open = { isOutageOpen: isOutageOpen(result, timings), phases: listHealedPhases(result, timings) };
     return [
-      waterfall(timings, { limitMs: result.limitsMs?.writeOutage, worstMs: findWorstMs(result, timings) }, open),
+      waterfall(
+        timings,
+        { limitMs: result.limitsMs?.writeOutage, worstMs: findWorstMs(result, timings) },
+        open,
+        findClock(result),
+      ),
       { draw: (width, colors) => phaseLines(timings, width, colors, open.phases) },
       { only: ['markdown'], blocks: tabulatePhases(timings, open.phases) },
     ];
@@ -61,13 +67,11 @@ function describeQuickest({ timings: { quickest } }: RunResult): Block {
 
 /** T0 … T9 of each failover, with observer and uncertainty. */
 export function milestonesSection(result: RunResult, shown: Shown): Section {
-  const columns = ['milestone', ...numbers('after T0', 'in the run', 'uncertainty'), { title: 'source', whole: true }];
+  const columns = ['milestone', ...numbers('at', 'uncertainty'), { title: 'source', whole: true }];
   const blocks = forEachFailover(result, (timings) => {
-    const originMs = timings.milestones.T0?.atMs;
     const cells = milestonesSeen(timings).map(({ name, atMs, uncertaintyMs, source, event }) => [
       { text: [strong(name), ` ${MILESTONE_LABELS[name]}`] },
-      originMs === undefined ? '–' : `${atMs >= originMs ? '+' : '−'}${moment(Math.abs(atMs - originMs))}`,
-      moment(atMs),
+      formatMoment(atMs, findClock(result)),
       duration(uncertaintyMs),
       source,
       onPage({ text: linkEvents([event], shown) }),

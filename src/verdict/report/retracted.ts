@@ -24,6 +24,8 @@ export interface Tested extends VersionStamp {
   isFailsafe: boolean;
   /** A replica of an asynchronous cluster was promoted, after a fault that the old leader's PostgreSQL had outlived. */
   hasOrphanedPrimary: boolean;
+  /** A tag or a setting of one node is stored under a key that no member had as its name. */
+  hasUnnamedSetting: boolean;
 }
 
 /** What a stored campaign keeps of one configuration. */
@@ -36,7 +38,7 @@ interface StoredCell {
 /** Returns what the retractions ask about the configurations of a campaign. */
 export function describeCells(
   cells: readonly StoredCell[],
-): Pick<Tested, 'isStrict' | 'hasShortRetry' | 'isFailsafe' | 'hasOrphanedPrimary'> {
+): Pick<Tested, 'isStrict' | 'hasShortRetry' | 'isFailsafe' | 'hasOrphanedPrimary' | 'hasUnnamedSetting'> {
   // Without the user's files, nothing tells that PostgreSQL ends with Patroni.
   const mayOrphan = ({ settings, configuration, rounds }: StoredCell): boolean =>
     !settings['synchronousMode'] &&
@@ -47,7 +49,14 @@ export function describeCells(
     hasShortRetry: cells.some(({ settings }) => Number(settings['retryTimeout']) < ENOUGH_RETRY_TIMEOUT_S),
     isFailsafe: cells.every(({ settings }) => settings['failsafeMode'] === true),
     hasOrphanedPrimary: cells.some(mayOrphan),
+    hasUnnamedSetting: cells.some(({ settings, rounds }) => hasUnnamedSetting(settings, rounds[0]?.leader.before)),
   };
+}
+
+/** A tag that is off changes nothing. */
+function hasUnnamedSetting(settings: StoredCell['settings'], leader: string | null = null): boolean {
+  const isKeyed = Object.entries(settings).some(([name, value]) => /^patroni\d /.test(name) && value !== 'false');
+  return isKeyed && leader !== null && !/^patroni\d$/.test(leader);
 }
 
 /** Until 0.18.0, only a limit made a fault wait for its worst moment. */
@@ -60,6 +69,8 @@ function wasAimed({ userOptions: { rtoMs, rpoMs } = {} }: Tested): boolean {
  * a run again is not enough: its faults may not have been at their worst, or too little was recorded.
  */
 const RETRACTIONS: readonly { by: string; kind: string; applies: (tested: Tested) => boolean }[] = [
+  // In a campaign and on a worker, the nodes did not find their own tags and settings.
+  { by: '0.18.0', kind: "without your nodes' own tags and settings", applies: (tested) => tested.hasUnnamedSetting },
   // Patroni met 1.4 s less of these faults than their names say.
   {
     by: '0.18.0',
@@ -142,6 +153,7 @@ function describeRetractedRun(result: RunResult): string | undefined {
     hasShortRetry: Number.parseFloat(settings?.['retry_timeout'] ?? '') < ENOUGH_RETRY_TIMEOUT_S,
     isFailsafe: settings?.['failsafe_mode'] === 'on',
     hasOrphanedPrimary: settings?.['synchronous_mode'] === 'off' && hasWrittenOn(result),
+    hasUnnamedSetting: hasUnnamedSetting(settings ?? {}, result.leader.before),
   });
   return reason && `Repeat this run. ${reason}`;
 }

@@ -49,6 +49,9 @@ it("a client's chart covers the time after its outage, and marks its lost writes
   const events = withClient({ lost: 2 }).events();
   const page = renderHtml(judge(scenario(), events), events);
   const last = events.findLast(({ kind }) => kind === 'client-write');
-  expect(page).toMatch(new RegExp(`<title>shop: up, [^<]* – ${((last?.t ?? 0) / 1000).toFixed(3)} s`));
+  const fault = events.find((event) => event.kind === 'fault' && event.stage === 'effective');
+  expect(page).toMatch(
+    new RegExp(`<title>shop: up, [^<]* – ${(((last?.t ?? 0) - (fault?.t ?? 0)) / 1000).toFixed(3)} s`),
+  );
   expect(page).toContain('<title>shop: lost writes');
 });

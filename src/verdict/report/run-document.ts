@@ -3,6 +3,7 @@ import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../explain/run-result.js';
 import { faultsSection, isAboutApplication, omitNotes, OWN_FIGURES } from './application.js';
 import { clientsSection } from './clients.js';
+import { describeFaultTimes, findClock, formatMoment } from './clock.js';
 import { clusterSection } from './cluster-section.js';
 import { conditionsSection } from './conditions.js';
 import { dataSection } from './data.js';
@@ -21,7 +22,6 @@ import {
   omitUnproven,
   VERDICT_LABELS,
   CHECK_MARK,
-  moment,
 } from './format.js';
 import { Markup } from './html/escape.js';
 import { operations } from './html/operations.js';
@@ -96,7 +96,7 @@ export function describeRun(
   const isMeasured = wasMeasured(judged, events);
   const { headline, measurements, rows } = drawResult(
     isFoundBug(judged) ? omitFixes(judged) : judged,
-    context,
+    { ...context, isOnPage: true },
     isMeasured,
   );
   const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
@@ -151,12 +151,16 @@ export function wasMeasured(result: RunResult, events: readonly HistoryEvent[]):
 
 /** What happened in words, and what on-call does about such a failure. */
 function accountSection(result: RunResult): Section {
-  const { details = '', act, verdict, isApplicationTest, reference } = result;
+  const { details = '', notes = [], act, verdict, isApplicationTest, reference } = result;
   const blocks: Block = [
-    details,
+    // The result has the notes.
+    notes
+      .reduce((rest, note) => rest.replace(note, ''), details)
+      .replaceAll(/ {2,}/g, ' ')
+      .trim(),
     // After any other verdict it is part of the result.
     act && verdict === 'pass' && !isApplicationTest ? labelled('On call:', coded(act)) : false,
-    details !== '' && reference !== null && soft(`The scenario follows ${reference}.`),
+    details !== '' && reference !== null && soft(`The scenario's reference: ${reference}`),
   ];
   return { id: 'account', title: 'In words', blocks };
 }
@@ -174,6 +178,7 @@ function describeContext(result: RunResult): string {
     `seed ${result.seed}`,
     `took ${duration(result.durationMs)}`,
     ...formatStamp(result),
+    describeFaultTimes(result) === undefined && `times count from ${findClock(result).name}`,
   ]
     .filter(Boolean)
     .join(' · ');
@@ -241,11 +246,12 @@ function listSections(run: Run): Block[] {
     isQuoted && excerpt,
     differences,
     {
-      id: 'cluster',
+      id: 'timeline',
       title: 'The cluster meanwhile',
-      blocks: [soft(OWN_FIGURES), accountSection(result).blocks, timelineSection(run).blocks],
+      blocks: [soft(OWN_FIGURES), timelineSection(run).blocks],
     },
     ...foldOnPage(
+      accountSection(result),
       !isQuoted && excerpt,
       stepsSection(result),
       dataSection(result),
@@ -297,9 +303,9 @@ function adaptedSection({ adapted = [] }: RunResult): Section {
 }
 
 /** A row for each step that is no fault, and each of its nodes. */
-function stepRows({ steps = [] }: RunResult): string[][] {
-  return steps.map((step) => [
-    moment(step.beganAtMs),
+function stepRows(result: RunResult): string[][] {
+  return (result.steps ?? []).map((step) => [
+    formatMoment(step.beganAtMs, findClock(result)),
     describeStep(step),
     step.endedAtMs === null ? '–' : duration(step.endedAtMs - step.beganAtMs),
     describeOutcome(step),

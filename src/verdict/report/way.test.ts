@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Facts } from '../measure/events/facts.js';
 import { holdingsOf } from '../measure/routes/two-holders.js';
-import { moment } from './format.js';
 import { describeWay } from './way.js';
 
 const route = { name: 'vip', router: 'address', write: '10.0.0.100:5000', read: '10.0.0.100:5001' };
@@ -21,9 +20,9 @@ it('says which host had the virtual IP when, also where one died with it', () =>
     [20_000, 'db1', true],
   ];
   expect(said(moves, [{ t: 6000, node: 'db1', action: 'die' }])?.match(/db\d.*?(?=, |\.$)/g)).toEqual([
-    `db1 until ${moment(6000)}`,
-    `db2 from ${moment(9000)} until ${moment(20_000)}`,
-    `db1 from ${moment(20_000)}`,
+    `db1 until 6.000 s`,
+    `db2 from 9.000 s until 20.000 s`,
+    `db1 from 20.000 s`,
   ]);
 });
 

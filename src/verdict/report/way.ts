@@ -1,21 +1,23 @@
 import type { RunResult } from '../explain/run-result.js';
 import type { Section } from './document/model.js';
-import { moment } from './format.js';
+import { findClock, formatMoment, type Clocked } from './clock.js';
 import { describePlacement, describeUntried } from './placement.js';
 
 const TITLE = 'Route of the load';
 
-type Way = Pick<RunResult, 'route' | 'projectOptions' | 'virtualIps' | 'placement'>;
+type Way = Pick<RunResult, 'route' | 'projectOptions' | 'virtualIps' | 'placement'> & Clocked;
 
 /** Where the load went in a user's cluster, which host had each virtual IP when, and the run's placement. */
-export function describeWay({ route, projectOptions, virtualIps = [], placement }: Way): string[] {
+export function describeWay(result: Way): string[] {
+  const { route, projectOptions, virtualIps = [], placement } = result;
+  const clock = findClock(result);
   const placed = placement ? [describePlacement(placement), ...describeUntried(placement)] : [];
   if (projectOptions === undefined || !route) return placed;
   const holders = virtualIps.map(({ address, holders: all }) => {
     const spells = all.map(({ node, fromMs, toMs }) => {
       const [from, to] = [
-        fromMs === null ? '' : ` from ${moment(fromMs)}`,
-        toMs === null ? '' : ` until ${moment(toMs)}`,
+        fromMs === null ? '' : ` from ${formatMoment(fromMs, clock)}`,
+        toMs === null ? '' : ` until ${formatMoment(toMs, clock)}`,
       ];
       return `on ${node}${from + to || ' throughout'}`;
     });

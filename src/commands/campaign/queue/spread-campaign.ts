@@ -1,4 +1,6 @@
+import { existsSync } from 'node:fs';
 import { EnvironmentError } from '../../../core/errors.js';
+import { rewriteReports } from '../../../run/output/rejudge.js';
 import { analyse } from '../analyse.js';
 import { addRepeat, type Repeat } from '../repeats.js';
 import { findSettledLoad } from '../settled-load.js';
@@ -39,6 +41,8 @@ function queueRepeat(
       throw new EnvironmentError(`the repeat of round ${round} ended with an error: ${result.cause}`, {
         code: 'GIVEN_UP',
       });
+    // The worker did not know of which round this is a repeat.
+    if (existsSync(directory.file('history.ndjson'))) await rewriteReports(directory.path);
     cells[repeat.cell]?.rounds.push(done);
     addRepeat(campaign, repeat, result);
     await store.write(analyse(campaign));

@@ -11,6 +11,7 @@ import { sleep, waitFor } from '../../../core/wait.js';
 import type { Engine } from '../../../infra/docker/engine.js';
 import type { StackImages } from '../../../infra/images/images.js';
 import { makeRunDirectory } from '../../../run/output/directory.js';
+import { noteCellNames } from '../../../run/output/find-round.js';
 import { writeReports } from '../../../run/output/reports.js';
 import type { RunOutcome } from '../../../run/run.js';
 import { LocalExecutor } from '../../../run/jobs/local.js';
@@ -149,6 +150,8 @@ async function joinCampaign(task: Task, { queue, engine, out, signal, log }: Wor
   await mkdir(store.path, { recursive: true });
   const { scenario } = await parseScenario(stored.scenario, store.file('scenario.yaml'));
   await writeScenario(store, scenario);
+  // A single job and a repeat come as a campaign of one round, whose number means nothing.
+  if (campaign.runs > 1) await noteCellNames(store.path, campaign.cells);
   const cells = await planStored(campaign, scenario, store.file('scenario.yaml'));
   const images = await provideImages(engine, runImageNeeds(cells), { log, signal });
   return { ...stored, id: task.campaign, cells, store, images };

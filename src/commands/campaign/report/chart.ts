@@ -37,11 +37,11 @@ header #outage{padding:10px 16px;margin:12px 0}header #outage .legend{margin:4px
 `;
 
 /** A stacked bar of the median outage for each entry, on one axis from zero, with its rounds and its limit. */
-export function drawChart(entries: readonly Entry[], { isLeading = false } = {}): Block {
+export function drawChart(entries: readonly Entry[]): Block {
   const chart = shapeChart(entries);
   if (!chart) return false;
   return [
-    isLeading ? markup`<section id="outage">${drawPicture(chart)}</section>` : drawPicture(chart),
+    markup`<section id="outage">${drawPicture(chart)}</section>`,
     { draw: (width, colors) => drawChartLines(chart, width, colors) },
     { only: ['markdown'], blocks: { code: drawChartLines(chart, MARKDOWN_WIDTH, colorsFor(false)), language: 'text' } },
   ];

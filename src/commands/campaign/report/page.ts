@@ -40,7 +40,7 @@ import { describeCampaignData } from './data.js';
 import { CHART_STYLE, drawChart } from './chart.js';
 import { PART_LABELS, summarizeParts } from './bars.js';
 import { tabulateChanges } from './delta-rows.js';
-import { isComparison, listEntries, type Entry } from './entries.js';
+import { listEntries, type Entry } from './entries.js';
 import { drawCampaign, listOpenRounds } from './result.js';
 import { drawClusters, tabulateDifferences } from './setup-rows.js';
 import { describeMethod } from './notes.js';
@@ -82,11 +82,11 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: [strong(result.scenario), ' ', soft(result.title)],
     headline: summary.headline,
-    notes: [drawLeadingChart(entries), { rows: changed }, measurements, sizes, { rows: [...others, ...setup] }],
+    notes: [drawChart(entries), { rows: changed }, measurements, sizes, { rows: [...others, ...setup] }],
     blocks: [
       context,
       differencesSection(result),
-      chartSection(entries),
+      openRoundsSection(entries),
       drawClusters(entries),
       { id: 'clients', title: 'Clients', blocks: clientTable(result) },
       { id: 'routes', title: 'Routes', blocks: campaignRoutes(result) },
@@ -97,22 +97,9 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
   };
 }
 
-/** A comparison has its chart directly below the heading. */
-export function drawLeadingChart(entries: readonly Entry[]): Block {
-  return isComparison(entries) && drawChart(entries, { isLeading: true });
-}
-
-/** Any other report's chart, and the first rounds that did not pass. */
-export function chartSection(entries: readonly Entry[]): Block {
-  const isOfCuts = entries.every(({ main }) => main === 'harmlessCut');
-  return [
-    !isComparison(entries) && {
-      id: 'outage',
-      title: isOfCuts ? 'Longest harmless cut' : 'Where the time went',
-      blocks: entries.some(({ distribution }) => distribution) ? drawChart(entries) : soft('No round counts.'),
-    },
-    { id: 'open', title: 'Rounds that did not pass or count', blocks: listOpenRounds(entries) },
-  ];
+/** The first rounds that did not pass. */
+export function openRoundsSection(entries: readonly Entry[]): Section {
+  return { id: 'open', title: 'Rounds that did not pass or count', blocks: listOpenRounds(entries) };
 }
 
 /**

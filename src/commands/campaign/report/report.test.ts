@@ -100,7 +100,7 @@ describe('the page of a campaign', () => {
 
   it('says what is not there yet', () => {
     expect(toHtml(campaignPage(cut))).toContain('Interrupted: ');
-    expect(toHtml(campaignPage(empty))).toContain('No round counts.');
+    expect(toHtml(campaignPage(empty))).toContain('No round measured');
   });
 });
 

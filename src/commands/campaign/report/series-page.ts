@@ -13,7 +13,8 @@ import { describeNewRisks } from '../comparison-heading.js';
 import { tabulateChanges } from './delta-rows.js';
 import { listEntries } from './entries.js';
 import { describeMethod } from './notes.js';
-import { CAMPAIGN_STYLE, chartSection, drawLeadingChart } from './page.js';
+import { drawChart } from './chart.js';
+import { CAMPAIGN_STYLE, openRoundsSection } from './page.js';
 import { drawCampaign } from './result.js';
 import { drawClusters, tabulateDifferences } from './setup-rows.js';
 
@@ -98,10 +99,10 @@ export function drawSeriesPage({ verdict, campaigns: all }: SeriesResult, direct
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: soft(`Timing report of ${campaigns.length} failures`),
     headline: summary.headline,
-    notes: [drawLeadingChart(entries), measurements, sizes, { rows: [...rows, ...setup] }],
+    notes: [drawChart(entries), measurements, sizes, { rows: [...rows, ...setup] }],
     blocks: [
       context,
-      chartSection(entries),
+      openRoundsSection(entries),
       drawClusters(entries),
       { id: 'campaigns', title: 'Each failure', blocks: { columns: ['', 'scenario', 'failure', 'result'], cells } },
       fold({

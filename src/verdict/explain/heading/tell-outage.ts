@@ -61,8 +61,11 @@ export function tellWrites(result: RunResult): ToldWrites | undefined {
   const isUsers = limitMs === userOptions?.rtoMs;
   const isAllowed = Boolean(end) && hasPassed && limitMs !== undefined && !isUsers;
   const limit = isAllowed ? '' : describeLimit(limitMs, isUsers);
+  // Beside an application, plain "writes" would be taken for its own.
+  const subject =
+    result.isApplicationTest || result.clients?.some(({ service }) => service) ? "The harness's own writes" : 'Writes';
   return {
-    sentence: `Writes ${happened}${busy}${worst.isDeciding ? `, and ${worst.text}` : ''}.${limit}`,
+    sentence: `${subject} ${happened}${busy}${worst.isDeciding ? `, and ${worst.text}` : ''}.${limit}`,
     measured: measured + busy,
     worst,
     isAllowed,

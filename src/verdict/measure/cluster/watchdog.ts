@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../core/units.js';
+import { formatWhen } from '../events/fault-clock.js';
 import type { LogLine } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
 import type { Injection } from '../events/injections.js';
@@ -73,6 +73,6 @@ export function describeResets(facts: Facts): string {
   if (!first) return '';
   const watchdog = first.kind === 'log' ? 'The emulated watchdog' : 'The watchdog';
   if (resets.length > 1) return `${watchdog} reset ${resets.map(({ node }) => node).join(', then ')}.`;
-  const fault = facts.faults.findLast(({ stage, t }) => stage === 'effective' && t <= first.t);
-  return `${watchdog} reset ${first.node}${fault ? ` ${formatDuration(first.t - fault.t)} after the fault` : ''}.`;
+  const isAfterFault = facts.faults.some(({ stage, t }) => stage === 'effective' && t <= first.t);
+  return `${watchdog} reset ${first.node}${isAfterFault ? ` ${formatWhen(facts, first.t)}` : ''}.`;
 }

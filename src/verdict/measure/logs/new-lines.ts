@@ -35,6 +35,9 @@ export const USUAL_ROWS = USUAL_SHAPES.map((row): UsualShape => {
 });
 const USUAL = new Map(USUAL_ROWS.map((row) => [row.shape, row]));
 const USUAL_SUBJECTS = new Set(USUAL_ROWS.map(({ shape }) => findSubject(shape)));
+/** A standby finds the end of its WAL by any of these, depending on where in a page it is (xlogreader.c). */
+const END_OF_WAL = /^(?:invalid magic number 0000|unexpected pageaddr|record with incorrect prev-link) /;
+const USUAL_END_OF_WAL = 'invalid record length at #: expected at least #, got #';
 /** A new reason after a usual subject, as in "could not connect to the primary server: …", counts as this share. */
 const SHARE_OF_SUBJECT = 0.06;
 /** What the cluster logged on its way to the steady state counts as seen in this share of healthy failovers. */
@@ -73,7 +76,7 @@ function listRepeats(same: readonly Logged[]): Logged[] {
 }
 
 function rateRarity(line: Logged, ofStart: ReadonlySet<string>): Pick<NewLine, 'rarity' | 'isUsual'> {
-  const usual = USUAL.get(line.shape);
+  const usual = USUAL.get(END_OF_WAL.test(line.message) ? USUAL_END_OF_WAL : line.shape);
   const lasts = durationOf(line) > 2 * (usual?.longestMs ?? 0) + LASTING_MS;
   const ofSubject = !lasts && USUAL_SUBJECTS.has(findSubject(line.shape)) ? SHARE_OF_SUBJECT : 0;
   const share = Math.max(usual?.share ?? ofSubject, ofStart.has(line.shape) ? SHARE_OF_START : 0);

@@ -7,6 +7,7 @@ import { scatter } from '../svg/scatter.js';
 import { BINS, formatAxisTop, throughput } from '../svg/throughput.js';
 import { axisOf } from '../svg/axis.js';
 import { count, duration } from '../format.js';
+import { nameAxis } from '../clock.js';
 import { markup, NOTHING, type Markup } from './escape.js';
 import { laneRow } from './parts.js';
 import { findMax } from '../../../core/extremes.js';
@@ -17,7 +18,7 @@ export function operations(result: RunResult, events: readonly HistoryEvent[]): 
   if (!axes) return markup`<p class="empty">There was no load to draw.</p>`;
   const writes = pair('write', events, axes.writes);
   const reads = pair('read', events, axes.reads);
-  const ticks = tickLabels(axes.writes, 'seconds since the run began');
+  const ticks = tickLabels(axes.writes, nameAxis(axes.writes.clock));
   const legend = [
     legendMark('ok', 'acknowledged'),
     legendMark('rejected', 'rejected: definitely not applied'),
@@ -25,7 +26,7 @@ export function operations(result: RunResult, events: readonly HistoryEvent[]): 
   ];
   return markup`<div class="lanes timeline">${writes.rows}${reads.rows}${laneRow('', ticks)}</div>
 <p class="legend">${legend}<span class="item"><span class="key shade"></span> outage</span> · latency on a logarithmic
-scale · seconds since the run began</p>
+scale · ${nameAxis(axes.writes.clock)}</p>
 ${aggregation([writes.points, reads.points], axes.writes)}`;
 }
 

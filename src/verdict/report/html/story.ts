@@ -5,7 +5,8 @@ import { byTime, newsFilter } from '../shape/event-filter.js';
 import { shownFailovers } from '../shape/failovers.js';
 import { milestonesSeen } from '../shape/milestones-and-phases.js';
 import { plural } from '../../../core/units.js';
-import { MILESTONE_LABELS, moment } from '../format.js';
+import { MILESTONE_LABELS } from '../format.js';
+import { findClock, formatMoment, type PageClock } from '../clock.js';
 import { markup, NOTHING, type Markup } from './escape.js';
 import { locateLog } from '../log-file.js';
 
@@ -44,43 +45,47 @@ export function story(result: RunResult, events: readonly HistoryEvent[], beside
     text: `${name} ${MILESTONE_LABELS[name]}`,
     kind: 'milestone',
   }));
-  if (marks.length === 0) return parts([], lines, []);
+  const clock = findClock(result);
+  if (marks.length === 0) return parts([[], lines, []], clock);
   const within = lines.filter(({ atMs }) => atMs >= firstMs && atMs <= lastMs);
   const isNear = ({ atMs, kind }: Line) =>
     kind === 'proof' || marks.some((mark) => Math.abs(mark.atMs - atMs) <= AROUND_MS);
   const near = within.length > MOST_LINES ? within.filter(isNear) : within;
   return parts(
-    lines.filter(({ atMs }) => atMs < firstMs),
-    [...marks, ...near].sort((a, b) => a.atMs - b.atMs),
-    lines.filter(({ atMs }) => atMs > lastMs),
+    [
+      lines.filter(({ atMs }) => atMs < firstMs),
+      [...marks, ...near].sort((a, b) => a.atMs - b.atMs),
+      lines.filter(({ atMs }) => atMs > lastMs),
+    ],
+    clock,
     within.length - near.length,
   );
 }
 
-function parts(before: readonly Line[], core: readonly Line[], after: readonly Line[], left = 0): Markup {
+function parts([before, core, after]: [Line[], Line[], Line[]], clock: PageClock, left = 0): Markup {
   if (before.length + core.length + after.length === 0) return markup`<p class="empty">Nothing was seen.</p>`;
   const kept = core.filter(({ kind }, index) => kind !== 'line' || index < MOST_LINES);
   const more = left + core.length - kept.length;
-  return markup`${folded('before', before)}${logTable(kept)}
+  return markup`${folded('before', before, clock)}${logTable(kept, clock)}
 ${
   more > 0
     ? markup`<p class="soft">${plural(more, 'more line')} between them in
 history.ndjson.</p>`
     : NOTHING
-}${folded('after', after)}`;
+}${folded('after', after, clock)}`;
 }
 
-function folded(when: 'before' | 'after', lines: readonly Line[]): Markup {
+function folded(when: 'before' | 'after', lines: readonly Line[], clock: PageClock): Markup {
   if (lines.length === 0) return NOTHING;
   const kept = when === 'before' ? lines.slice(-MOST_FOLDED) : lines.slice(0, MOST_FOLDED);
   const said = when === 'before' ? 'before the first milestone' : 'after the last milestone';
   const all = kept.length < lines.length ? `, the nearest ${kept.length} of them` : '';
   return markup`<details><summary>${plural(lines.length, 'line')}
-${said}${all}</summary>${logTable(kept)}</details>
+${said}${all}</summary>${logTable(kept, clock)}</details>
 `;
 }
 
-function logTable(lines: readonly Line[]): Markup {
+function logTable(lines: readonly Line[], clock: PageClock): Markup {
   return markup`<table class="log"><tbody>
 ${lines.map(
   ({
@@ -88,7 +93,7 @@ ${lines.map(
     source,
     text,
     kind,
-  }) => markup`<tr class="${kind}"><td>${moment(atMs)}</td><td>${source}</td><td>${text}</td></tr>
+  }) => markup`<tr class="${kind}"><td>${formatMoment(atMs, clock)}</td><td>${source}</td><td>${text}</td></tr>
 `,
 )}</tbody></table>`;
 }

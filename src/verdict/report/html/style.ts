@@ -106,7 +106,7 @@ summary{cursor:pointer}details summary:hover{color:var(--accent)}
 .raw code{display:block;color:var(--soft);margin-top:4px;overflow-wrap:anywhere}
 ul{margin:0;padding-left:20px}
 .grid{stroke:var(--line)}
-rect.measured{fill:var(--accent)}rect.measured.whole{fill:var(--soft)}rect.measured.longer{fill:var(--bad)}
+rect.measured{fill:var(--accent)}rect.measured.longer{fill:var(--bad)}
 .worst{opacity:.35}
 .whisker{stroke:var(--ink);stroke-width:1.5}
 .shade{fill:var(--shade)}

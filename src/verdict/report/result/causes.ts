@@ -28,6 +28,7 @@ export const FOR_LIGHT_LOAD =
 export function listDoubtRows(result: RunResult): Row[] {
   const { verdict, checks, questions, causes } = result;
   if (verdict !== 'inconclusive') return [];
+  if (result.isRetracted) return [label('Reason', result.cause)];
   const isAsked = ({ name, doubts = [] }: Check): boolean =>
     questions !== undefined && (name === 'configuration' || doubts.some(({ kind }) => kind === 'configuration'));
   const open = checks.filter((check) => isDoubt(check) && !isAsked(check));

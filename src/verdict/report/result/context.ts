@@ -19,6 +19,8 @@ export interface ResultContext {
   isShared?: (remark: Remark) => boolean;
   /** Its own heading is not shown, so the rows have all figures. */
   lacksHeading?: boolean;
+  /** The result is the top of a page, which has room for more rows than a terminal. */
+  isOnPage?: boolean;
   /** Without it, the result is drawn in full. */
   room?: Room;
 }

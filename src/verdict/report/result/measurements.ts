@@ -15,6 +15,7 @@ import {
 import { plural } from '../../../core/units.js';
 import { isLedgerOpen, leadsAgain, sawTooLittle, wasPromotedAgain } from '../format.js';
 import { isLimit, listNodeQuotes } from '../limits.js';
+import { SHORT_PAUSE_MS } from '../../measure/outage/outage.js';
 import { describeRoute } from '../../measure/routes/describe-route.js';
 import { describeErased } from '../../measure/writes/erased-writes.js';
 import type { Headline } from '../../explain/heading/heading.js';
@@ -27,8 +28,11 @@ const MOST_FURTHER = 3;
 const OLD_LEADER = 'old leader';
 const SINCE = { heal: 'the heal', call: 'the request', leaving: 'it left', fault: 'the fault' };
 
-/** The main measurements with their limits, and each check that has kept the run from passing. */
-export function listMeasurements(result: RunResult, headline: Headline): Measurement[] {
+/**
+ * The main measurements with their limits, and each check that has kept the run from passing. `isOnPage`: there is room
+ * for an outage of reads that has missed no limit.
+ */
+export function listMeasurements(result: RunResult, headline: Headline, isOnPage = false): Measurement[] {
   const main = new Map<string, Measurement | undefined>([
     ['lost-writes', measureLoss(result)],
     ['stale-writes', measureSplitBrain(result)],
@@ -45,8 +49,13 @@ export function listMeasurements(result: RunResult, headline: Headline): Measure
     const isLate = findCheck(result.checks, 'write-outage')?.verdict === 'fail' && !findRouteEnd(result);
     const isOldLeaderBack = (row: Measurement): boolean =>
       isLate && row.name === OLD_LEADER && result.rejoin.ms !== null;
+    const showsReads = isOnPage && (result.timings.readOutageMs ?? 0) >= SHORT_PAUSE_MS;
     const answers = kept.filter(
-      ({ name, row }) => name === 'lost-writes' || name === 'stale-writes' || isOldLeaderBack(row),
+      ({ name, row }) =>
+        name === 'lost-writes' ||
+        name === 'stale-writes' ||
+        (name === 'read-outage' && showsReads) ||
+        isOldLeaderBack(row),
     );
     const all = [...listRulings(result), ...outages, ...missed.values(), ...answers.map(({ row }) => row)];
     return all.toSorted(compareVerdicts);

@@ -36,7 +36,6 @@ export function listRemarks(result: RunResult): Remark[] {
   return [
     ...listDeadHosts(result),
     ...nameTexts('Changed', ...differences.map(({ text }) => text)),
-    ...nameTexts('Warning', result.isRetracted && result.cause),
     ...nameTexts('On call', result.verdict !== 'pass' && !result.isApplicationTest && act),
     ...nameTexts('Known bug', ...tellingBugs(result)),
     ...nameTexts('Hazard', hazard),

@@ -1,6 +1,7 @@
 import type { FixAdvice } from '../../../scenario/file/files-say.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { isAboutApplication, omitNotes } from '../application.js';
+import { describeFaultTimes } from '../clock.js';
 import type { Block, Measurement, Row } from '../document/model.js';
 import { joinGroups, toLines, type Screen } from '../document/terminal.js';
 import { isFoundBug, omitUnproven, VERDICT_LABELS } from '../format.js';
@@ -33,13 +34,14 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
   const fixes = listAllFixes(result);
   const { hint, report, room = FULL_ROOM } = context;
   const heading = context.lacksHeading ? { text: '' } : writeHeadline(result, true);
-  const measurements = isMeasured ? listMeasurements(result, heading) : listProven(result);
+  const measurements = isMeasured ? listMeasurements(result, heading, context.isOnPage) : listProven(result);
   const remarks = listRemarks(result).filter(
     (remark) => !context.isShared?.(remark) && !measurements.some(({ text }) => text.includes(remark.text)),
   );
   const rows: Row[] = [
     label('Planted', isFoundBug(result) && 'This scenario has a bug on purpose, so its failure is the wanted result.'),
     ...(isMeasured ? listDoubtRows(result) : []),
+    label('Clock', context.isOnPage && describeFaultTimes(result)),
     ...listCauseRows(result, room),
     ...listLogRows(result),
     ...questions.flatMap(listQuestionRows),

@@ -3,10 +3,12 @@ import { CALCULATED, describeLoadWorstCase, findLoadWorstCase } from '../../expl
 import { findRouteEnd } from '../../explain/outage-end.js';
 import { encodePath, type Block } from '../document/model.js';
 import { checkVerdict, CHECK_MARK, VERDICT_LABELS } from '../format.js';
-import { markup, type Markup } from '../html/escape.js';
-import { tickLabel, ticksOf } from '../shape/window.js';
+import { markup, NOTHING, type Markup } from '../html/escape.js';
+import { ticksOf } from '../shape/window.js';
+import { anchor, percent, strip, tickLabels } from '../svg/lane.js';
+import type { Interval } from '../../../core/interval.js';
 import { WORST_FIRST } from '../../checks/fold.js';
-import { lostCell, outageCell, staleCell } from './cells.js';
+import { lostCell, outageCell, staleCell, type Cell } from './cells.js';
 import type { Row } from './run-index.js';
 
 /** The chart of many runs. Each state has a shape or a pattern of its own, so it needs no colour. */
@@ -17,18 +19,22 @@ export interface Comparison {
   bars: ReadonlyMap<string, { ms: number; text: string }>;
 }
 
-/** In units of the viewBox, which are pixels on a wide screen. */
-const X = { name: 22, bars: 250, barsEnd: 680, lost: 962, width: 1078 };
-const [HEAD, ROW, COMPARED, FOOT] = [26, 25, 16, 22];
+const HEIGHT = 25;
 
+/** A figure has a column of its own, so no line crosses it. On a phone, the bar gets a line of its own. */
 export const CHART_STYLE = `
-.costs{overflow-x:auto}.costs>svg{width:100%;min-width:760px}.costs text{font-size:12.5px}
-.costs .tick{font-size:11.5px;fill:var(--soft)}.costs a:hover text{text-decoration:underline}.costs .end{text-anchor:end}
-.costs text.bad{fill:var(--bad);font-weight:700}.costs text.good{fill:var(--good)}.costs text.warn{fill:var(--warn);font-weight:700}
-.costs .bar{fill:var(--accent)}.costs .missed{fill:url(#hatched);stroke:var(--bad)}
+.costs{display:grid;grid-template-columns:fit-content(250px) 1fr fit-content(230px) auto auto;column-gap:14px;font-size:13px}
+.costs .row{display:grid;grid-column:1/-1;grid-template-columns:subgrid;align-items:center;border-radius:0}
+.costs .run{border-top:1px solid var(--line)}.costs .value{font-size:13px}.costs .count{text-align:right}
+.costs .head{color:var(--soft);font-size:12px}.costs .name b{display:inline}.costs .count i{display:none;font-style:normal}
+.costs .bad{color:var(--bad);font-weight:700}.costs .good{color:var(--good)}.costs .warn{color:var(--warn);font-weight:700}
+.costs .bar{fill:var(--accent)}.costs .missed{fill:url(#hatched);stroke:var(--bad)}.costs .strip{overflow:visible}
 .costs .compared{fill:var(--predicted-line)}#hatched rect{fill:var(--bad-bg)}#hatched line{stroke:var(--bad);stroke-width:5}
-.costs .arrow{fill:var(--ink)}.costs .limit{stroke:var(--ink);stroke-width:1.5;stroke-dasharray:5 3}
-@media print{.costs>svg{min-width:0}#overview{break-inside:avoid}}
+.costs .limit{stroke:var(--ink);stroke-width:1.5;stroke-dasharray:5 3}
+@media screen and (max-width:720px){.costs{display:block}.costs .row{display:flex;flex-wrap:wrap;justify-content:space-between;gap:0 10px}
+.costs .run{padding-top:4px}.costs .strip{order:1}.costs .count{order:2;text-align:left;font-weight:400}.costs .count i{display:inline}
+.costs :is(.head>div,.count.plain){display:none}}
+@media print{#overview{break-inside:avoid}}
 `;
 
 const LEGEND = `A bar is the write outage, and its pale end the worst case, ${CALCULATED}. Hatched: too long. ▶ It did not end by itself.`;
@@ -38,6 +44,11 @@ interface Bar {
   ms: number;
   worstMs: number;
   isOpen: boolean;
+}
+
+interface Scale extends Interval {
+  ticks: readonly number[];
+  limitMs: number | undefined;
 }
 
 function measureBar(row: Row): Bar {
@@ -55,52 +66,65 @@ export function drawChart(rows: readonly Row[], comparison?: Comparison): Block 
   // An outage that only the heal ended has no length of its own, so it stretches the axis little.
   const endedMs = Math.max(1000, 1.1 * (rtoMs ?? 0), ...bars.map(({ worstMs, isOpen }) => (isOpen ? 0 : worstMs)));
   const axisMs = Math.min(Math.max(endedMs, ...bars.map(({ worstMs }) => worstMs)), 2 * endedMs);
-  const xOf = (ms: number): number => Math.round(X.bars + Math.min(1, ms / axisMs) * (X.barsEnd - X.bars));
-  let bottom = HEAD;
+  const range = { fromMs: 0, toMs: axisMs };
+  const limitMs = otherLimits.length > 0 ? undefined : rtoMs;
+  const axis = { ...range, ticks: ticksOf(range, 7), limitMs };
   const drawn = bars.map((bar) => {
-    const [top, other] = [bottom, comparison?.bars.get(bar.row.result.scenario)];
-    bottom += ROW + (other ? COMPARED : 0);
-    const second =
-      other &&
-      markup`<text class="tick end" x="${X.bars - 8}" y="33">${comparison?.label ?? ''}</text>
-<rect class="compared" x="${X.bars}" y="26" width="${xOf(other.ms) - X.bars}" height="6"/>
-<text class="tick halo" x="${xOf(other.ms) + 6}" y="33">${other.text}</text>`;
-    return markup`<g transform="translate(0 ${top})">${drawRow(bar, xOf)}${second ?? null}</g>\n`;
+    const other = comparison?.bars.get(bar.row.result.scenario);
+    return [drawRow(bar, axis), other ? drawCompared({ ...other, label: comparison?.label ?? '' }, axis) : NOTHING];
   });
-  const ticks = ticksOf({ fromMs: 0, toMs: axisMs }, 7).map(
-    (ms) => markup`<line class="grid" x1="${xOf(ms)}" x2="${xOf(ms)}" y1="${HEAD}" y2="${bottom}"/>
-<text class="tick" x="${xOf(ms)}" y="${bottom + 16}" text-anchor="middle">${tickLabel(ms)}</text>`,
-  );
-  const limit =
-    rtoMs === undefined || otherLimits.length > 0
-      ? null
-      : markup`<line class="limit" x1="${xOf(rtoMs)}" x2="${xOf(rtoMs)}" y1="4" y2="${bottom}"/>
-<text x="${xOf(rtoMs) + 6}" y="16" font-weight="650">RTO ${formatBound(rtoMs)}</text>`;
-  return markup`<div class="costs"><svg viewBox="0 0 ${X.width} ${bottom + FOOT}" role="group"
-aria-label="The write outage of each failure, with its lost writes and those on a second primary">
-<defs><pattern id="hatched" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
-<rect width="6" height="6"/><line y2="6"/></pattern></defs>
-<text class="tick end" x="${X.bars - 8}" y="16">writes down</text><text class="tick end" x="${X.lost}" y="16">lost writes</text>
-<text class="tick end" x="${X.width}" y="16">second primary</text>${ticks}${limit}${drawn}</svg></div>
+  return markup`<div class="costs" role="group" aria-label="The write outage of each failure, with its lost writes and those on a second primary">
+<div class="row head"><div></div>${drawHead(axis)}<div>writes down</div><div class="count">lost writes</div><div class="count">second primary</div></div>
+${drawn.flat()}<div class="row head"><div></div>${tickLabels(axis, 'seconds')}</div></div>
 <p class="legend">${LEGEND}</p>`;
 }
 
-function drawRow({ row: { result, path, hasReport }, ms, worstMs, isOpen }: Bar, xOf: (ms: number) => number): Markup {
+/** The name of the limit, and the pattern of the bars that miss it. */
+function drawHead(axis: Scale): Markup {
+  const { limitMs } = axis;
+  const pattern = markup`<defs><pattern id="hatched" width="6" height="6" patternUnits="userSpaceOnUse"
+patternTransform="rotate(45)"><rect width="6" height="6"/><line y2="6"/></pattern></defs>`;
+  if (limitMs === undefined) return strip(18, 'no limit', [pattern]);
+  const [x, name] = [percent(limitMs, axis), `RTO ${formatBound(limitMs)}`];
+  return strip(18, name, [
+    pattern,
+    markup`<text x="${x}%" y="13" font-weight="650" text-anchor="${anchor(x)}">${name}</text>`,
+  ]);
+}
+
+/** Draws bars between the grid and the limit. */
+function drawStrip(label: string, axis: Scale, bars: readonly Markup[]): Markup {
+  const upright = (kind: string, ms: number): Markup =>
+    markup`<line class="${kind}" x1="${percent(ms, axis)}%" x2="${percent(ms, axis)}%" y2="100%"/>`;
+  const limit = axis.limitMs === undefined ? NOTHING : upright('limit', axis.limitMs);
+  return strip(HEIGHT, label, [...axis.ticks.map((ms) => upright('grid', ms)), ...bars, limit]);
+}
+
+function drawRow({ row: { result, path, hasReport }, ms, worstMs, isOpen }: Bar, axis: Scale): Markup {
   const { verdict, scenario, title } = result;
   const mark = verdict === 'pass' || verdict === 'fail' ? verdict : 'inconclusive';
   const isMissed = checkVerdict(result, 'write-outage') === 'fail';
-  const [end, worstEnd] = [xOf(ms), xOf(worstMs)];
+  const [end, worstEnd] = [ms > 0 ? Math.max(0.5, percent(ms, axis)) : 0, percent(worstMs, axis)];
   const worst = describeLoadWorstCase(result, ms);
-  const name = markup`<text x="${X.name}" y="17">${scenario}</text>`;
-  const counts = [[lostCell(result), X.lost] as const, [staleCell(result), X.width] as const].map(
-    ([{ value, state, note }, x]) =>
-      markup`<text class="end ${state || 'tick'}" x="${x}" y="17"><title>${note}</title>${value}</text>`,
-  );
-  return markup`<title>${VERDICT_LABELS[verdict]}: ${title}</title><line class="grid" x2="${X.width}"/>
-<text class="${{ pass: 'good', fail: 'bad', inconclusive: 'warn' }[mark]}" y="17">${CHECK_MARK[mark]}</text>
-${hasReport ? markup`<a href="${encodePath(`${path}/report.html`)}">${name}</a>` : name}
-<rect class="bar ${isMissed ? 'missed' : ''}" x="${X.bars}" y="6" width="${ms > 0 ? Math.max(2, end - X.bars) : 0}" height="14"/>
-<rect class="bar worst" x="${end}" y="6" width="${worstEnd - end}" height="14"/>
-${isOpen ? markup`<path class="arrow" d="M${worstEnd + 2} 7l9 6l-9 6z"/>` : null}
-<text class="halo ${isMissed ? 'bad' : ''}" x="${worstEnd + (isOpen ? 16 : 6)}" y="17">${outageCell(result).value}${worst ? ` (${worst})` : ''}</text>${counts}`;
+  const figure = `${outageCell(result).value}${worst ? ` (${worst})` : ''}`;
+  const picture = drawStrip(figure, axis, [
+    markup`<rect class="bar worst" y="6" width="${worstEnd}%" height="14"/>`,
+    markup`<rect class="bar ${isMissed ? 'missed' : ''}" y="6" width="${end}%" height="14"/>`,
+    isOpen ? markup`<text x="${end}%" y="17">▶</text>` : NOTHING,
+  ]);
+  const name = hasReport ? markup`<a href="${encodePath(`${path}/report.html`)}">${scenario}</a>` : scenario;
+  const tone = { pass: 'good', fail: 'bad', inconclusive: 'warn' }[mark];
+  return markup`<div class="row run"><div class="name" title="${VERDICT_LABELS[verdict]}: ${title}"><b class="${tone}">${CHECK_MARK[mark]}</b> ${name}</div>
+${picture}<div class="value ${isMissed ? 'bad' : ''}">${figure}</div>
+${drawCount(lostCell(result), 'lost writes')}${drawCount(staleCell(result), 'second primary')}</div>\n`;
+}
+
+/** A phone has no heading above the count, and leaves out one that tells of no harm. */
+function drawCount({ value, state, note }: Cell, name: string): Markup {
+  return markup`<div class="count ${state || 'plain soft'}" title="${note}"><i>${name}: </i>${value}<i> ${note}</i></div>`;
+}
+
+function drawCompared({ label, ms, text }: { label: string; ms: number; text: string }, axis: Scale): Markup {
+  const bar = markup`<rect class="compared" y="9" width="${percent(ms, axis)}%" height="6"/>`;
+  return markup`<div class="row soft"><div class="name">${label}</div>${drawStrip(text, axis, [bar])}<div class="value">${text}</div></div>\n`;
 }

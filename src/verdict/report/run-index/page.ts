@@ -3,6 +3,7 @@ import { coded, numbers, small, soft, strong, verdictMark } from '../document/mo
 import type { Block, Card, Document, Section, Span } from '../document/model.js';
 import { plural } from '../../../core/units.js';
 import { count, duration, formatVersions, VERDICT_LABELS } from '../format.js';
+import { clusterSection } from '../cluster-section.js';
 import { listServiceChecklists } from '../service-checklist.js';
 import { TREND_STYLE } from '../trend/chart.js';
 import { drawSeries, labelIndex, listNewestCampaigns } from '../trend/section.js';
@@ -12,7 +13,15 @@ import { isCore } from './core-tag.js';
 import { nameRow, tabulatePromises } from './promises.js';
 import { runIndex, verdictOf, type Found, type FoundRun, type Group, type Row, type RunIndex } from './run-index.js';
 import { describeSubject, formatLimits, isAcceptanceTest, listDifferences, nameConfiguration } from './subject.js';
-import { describeEarlier, describeSpan, headlineOf, isPassAssumed, surroundings, totals } from './totals.js';
+import {
+  describeEarlier,
+  describeSpan,
+  headlineOf,
+  isPassAssumed,
+  sumDurations,
+  surroundings,
+  totals,
+} from './totals.js';
 import { formatLength } from '../lower-bounds.js';
 import { CHART_STYLE, drawChart, type Comparison } from './chart.js';
 import { CALCULATED } from '../../explain/load-outages.js';
@@ -77,6 +86,7 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}, top
       series.map((one, place) => one.points.length > 1 && drawSeries(one, place, series)),
       gaps.map(({ path, why }) => small(`${path} is in no trend. Its ${why}`)),
       groups.map((one, place) => group(one, place, rows)),
+      !top && clusterSection(results.map((result) => ({ name: nameConfiguration(result), table: result.understood }))),
       listDifferences(results),
       { id: 'surroundings', title: 'Versions and machine', foldedIn: ['html', 'markdown'], blocks: machines },
       rows.length > 0 && small(`${LEGEND} ${describeEarlier(index)}`),
@@ -90,9 +100,9 @@ function nameContents({ rows, series, changes }: RunIndex): string {
   return series.length > 0 ? 'campaigns' : plural(changes.length, 'change');
 }
 
-/** A heading is quoted alone, so it names the gravest miss, with its limit. */
+/** A heading is quoted alone, so it names the gravest miss, with its limit. It has told of retractions. */
 function describeFirstMiss({ open }: RunIndex): string | undefined {
-  const first = open.find(({ isPlanted }) => !isPlanted)?.result;
+  const first = open.find(({ isPlanted, isRetracted }) => !isPlanted && !isRetracted)?.result;
   return first && `${first.scenario}: ${first.headline}`;
 }
 
@@ -103,7 +113,9 @@ function listPromises(rows: readonly Row[]): Block {
 
 function cards(index: RunIndex): Card[] {
   const { acknowledged, lost, lostBeyond, stale, staleBeyond, longest, ...more } = totals(index);
-  const { erased, hasOpenOutage, unmeasured, durationMs } = more;
+  const { erased, hasOpenOutage, unmeasured } = more;
+  const { elapsedMs, totalMs } = sumDurations(index);
+  const isSideBySide = duration(elapsedMs) !== duration(totalMs);
   const ofErased = erased > 0 ? `; ${plural(erased, 'direct write')} erased` : '';
   const runs = index.rows.filter(({ isPlanted }) => !isPlanted);
   const apart = runs.length < index.rows.length ? ', without the planted bugs' : '';
@@ -125,7 +137,11 @@ function cards(index: RunIndex): Card[] {
     },
     beyondCard('writes lost', lost, lostBeyond, `of ${count(acknowledged)} acknowledged${ofErased}${apart}`),
     beyondCard('stale writes', stale, staleBeyond, `acknowledged by a second primary${apart}`),
-    { name: 'time', value: duration(durationMs), note: 'one run after another' },
+    {
+      name: 'time',
+      value: duration(elapsedMs),
+      note: isSideBySide ? `side by side, for ${duration(totalMs)} of runs` : 'one run after another',
+    },
   ];
 }
 

@@ -19,3 +19,12 @@ it('an outage that the heal ended is a lower bound', () => {
   const outages = [{ kind: 'route', sender: result.route?.name, end: 'healed' }];
   expect(findCell({ outages, timings: { ...result.timings, writeOutages } })).toContain('≥ 34.0 s');
 });
+
+it('names the rows that show a worst case, if another shows its measurement', () => {
+  const outage = { kind: 'route', sender: result.route?.name, measuredMs: 20_000, unused: [] };
+  const rows = [30_000, 20_000].map((worstMs) => {
+    const run = { ...result, scenario: `worst-${worstMs}`, tags: ['core'], outages: [{ ...outage, worstMs }] };
+    return { path: 'a/1', hasReport: true, result: run };
+  });
+  expect(JSON.stringify(tabulatePromises(rows))).toContain('at worst for worst-30000,');
+});

@@ -1,6 +1,7 @@
 import { hasTag } from '../../checks/index.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { small, type Block, type Section, type Span } from '../document/model.js';
+import { formatList } from '../../../core/words.js';
 import { plural } from '../../../core/units.js';
 import {
   CHECK_MARK,
@@ -73,9 +74,11 @@ const WORST_FIRST: readonly CheckVerdict[] = ['fail', 'inconclusive', 'pass'];
 export function tabulatePromises(all: readonly Row[], link: (row: Row) => Block = nameRow): Section {
   const runs = [...all.filter(({ result }) => isCore(result)), ...all.filter(({ isPlanted }) => isPlanted)];
   const rows = runs.map((run) => ({ run, cells: COLUMNS.map((column) => makeCell(column, run.result)) }));
+  const atWorst = runs.filter(({ result }) => showsWorstCase(result)).map(({ result }) => result.scenario);
   const legend = [
     'read-only: no node but the leader took writes.',
-    runs.some(({ result }) => findLoadWorstCase(result)) && `Writes are shown at worst, ${CALCULATED}.`,
+    atWorst.length > 0 &&
+      `Writes are shown at worst${atWorst.length < runs.length ? ` for ${formatList(atWorst)}` : ''}, ${CALCULATED}.`,
     rows.some(({ cells }) => cells.some(({ text }) => text.startsWith(UNLIMITED))) &&
       `${UNLIMITED} Measured, but this configuration promises no limit.`,
     runs.some(({ isPlanted }) => isPlanted) && '* A planted bug, which has to fail.',
@@ -98,6 +101,10 @@ function makeCell({ pickChecks, describe }: PromiseColumn, result: RunResult): S
   const value = describe(result, verdict);
   const hasLimit = verdict !== 'pass' || checks.some(({ expected }) => expected !== 'any');
   return hasLimit ? { text: `${CHECK_MARK[verdict]} ${value}`, tone: verdict } : { text: `${UNLIMITED} ${value}` };
+}
+
+function showsWorstCase(result: RunResult): boolean {
+  return !findRouteEnd(result) && (findEndlessWait(result) ?? findLoadWorstCase(result)) !== undefined;
 }
 
 function describeWriteOutage(result: RunResult): string {

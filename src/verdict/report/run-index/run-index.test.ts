@@ -35,6 +35,16 @@ const MANY: Found[] = [
 ];
 
 describe('the index of many runs', () => {
+  it.each([
+    ['12:00:20', /80\.0 s.*side by side/s],
+    ['12:05:00', /2 min 00 s.*one run after another/s],
+  ])('tells how long two runs of a minute took, if the second began at %s', (time, card) => {
+    const runs = ['12:00:00', time].map((one) =>
+      run(passed, { scenario: `at-${one}`, startedAt: `2026-01-01T${one}.000Z`, durationMs: 60_000 }),
+    );
+    expect(toMarkdown(indexPage(runs))).toMatch(card);
+  });
+
   it('puts what did not pass first, the worst before the others', () => {
     const { open, unreadable, verdict } = runIndex(MANY);
     expect(open.map(({ result }) => result.scenario)).toEqual(['a-failure', 'unsure']);

@@ -77,7 +77,6 @@ export interface Totals {
   hasOpenOutage: boolean;
   /** Number of runs with a load whose write outage is unknown. */
   unmeasured: number;
-  durationMs: number;
 }
 
 /** Sums over all runs that count, without planted bugs. */
@@ -109,8 +108,19 @@ export function totals(index: RunIndex): Totals {
     unmeasured: results.filter(
       ({ timings, writes, interrupted }) => writes.attempted > 0 && (interrupted || !timings.writeOutages),
     ).length,
-    durationMs: sum(({ durationMs }) => durationMs),
   };
+}
+
+/** The time in which any of the runs went on, and the sum of their lengths. They differ if runs overlapped. */
+export function sumDurations({ rows }: RunIndex): { elapsedMs: number; totalMs: number } {
+  const runs = rows.map(({ result }) => ({ fromMs: Date.parse(result.startedAt), ms: result.durationMs }));
+  let [elapsedMs, totalMs, endMs] = [0, 0, -Infinity];
+  for (const { fromMs, ms } of runs.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    elapsedMs += ms - Math.min(ms, Math.max(0, endMs - fromMs));
+    totalMs += ms;
+    endMs = Math.max(endMs, fromMs + ms);
+  }
+  return { elapsedMs, totalMs };
 }
 
 /** Runs with the same versions on the same kind of machine. */

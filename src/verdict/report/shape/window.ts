@@ -74,18 +74,20 @@ function writesBack(result: RunResult): number[] {
 /** Round distances between ticks, in ms. */
 const STEPS = [10, 20, 50, 100, 200, 500, 1e3, 2e3, 5e3, 1e4, 2e4, 3e4, 6e4, 12e4, 3e5, 6e5, 18e5, 36e5, 72e5];
 
-/** At most `most` round instants within the window. */
-export function ticksOf(window: Interval, most: number): number[] {
+/** At most `most` instants within the window, at round distances from `zeroMs`. */
+export function ticksOf(window: Interval, most: number, zeroMs = 0): number[] {
   const length = window.toMs - window.fromMs;
   const step = STEPS.find((candidate) => length / candidate <= most) ?? length;
   const ticks: number[] = [];
   if (!(step > 0)) return ticks;
-  for (let at = Math.ceil(window.fromMs / step) * step; at <= window.toMs; at += step) ticks.push(at);
+  for (let at = zeroMs + Math.ceil((window.fromMs - zeroMs) / step) * step; at <= window.toMs; at += step)
+    ticks.push(at);
   return ticks;
 }
 
 /** A tick's label: "20 s", "2 min", "0.5 s". */
 export function tickLabel(ms: number): string {
+  if (ms < 0) return `−${tickLabel(-ms)}`;
   if (ms >= 120_000 && ms % 60_000 === 0) return `${ms / 60_000} min`;
   return `${Number((ms / 1000).toFixed(2))} s`;
 }

@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '../../../history/events.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { marksOf, ticksOf, windowOf } from '../shape/window.js';
-import { moment } from '../format.js';
+import { findClock, formatMoment } from '../clock.js';
 import type { Axis } from './lane.js';
 import { listWriteOutages } from '../../explain/load-outages.js';
 
@@ -10,8 +10,13 @@ export function axisOf(result: RunResult, events: readonly HistoryEvent[]): { wr
   const window = windowOf(events, result);
   if (!window) return null;
   const { readOutage } = result.timings;
-  const lines = marksOf(result).map(({ atMs, kind, label }) => ({ atMs, kind, title: `${label} at ${moment(atMs)}` }));
-  const shared = { ...window, lines, ticks: ticksOf(window, 9) };
+  const clock = findClock(result);
+  const lines = marksOf(result).map(({ atMs, kind, label }) => ({
+    atMs,
+    kind,
+    title: `${label} at ${formatMoment(atMs, clock)}`,
+  }));
+  const shared = { ...window, clock, lines, ticks: ticksOf(window, 9, clock.zeroMs) };
   return {
     writes: { ...shared, shades: listWriteOutages(result) },
     reads: { ...shared, shades: readOutage ? [readOutage] : [] },

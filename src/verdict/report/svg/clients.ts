@@ -1,7 +1,8 @@
 import type { ClientOutcome } from '../../measure/routes/clients.js';
 import type { HistoryEvent } from '../../../history/events.js';
 import type { RunResult } from '../../explain/run-result.js';
-import { duration, moment } from '../format.js';
+import { duration } from '../format.js';
+import { findClock, formatMoment, nameAxis } from '../clock.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { laneRow } from '../html/parts.js';
 import type { Segment } from '../shape/segments.js';
@@ -25,12 +26,13 @@ export function clientsPicture(result: RunResult, events: readonly HistoryEvent[
     return { client, own, fromMs: first.startMs, toMs: Math.max(last.t, client.outages.at(-1)?.toMs ?? 0) };
   });
   if (watched.length === 0) return NOTHING;
+  const clock = findClock(result);
   const window = windowOver(watched);
   const lines = faults
     .flatMap(({ effectiveAtMs }) => effectiveAtMs ?? [])
     .filter((atMs) => atMs >= window.fromMs && atMs <= window.toMs)
-    .map((atMs) => ({ atMs, kind: 'fault', title: `a fault at ${moment(atMs)}` }));
-  const axis: Axis = { ...window, shades: [], ticks: ticksOf(window, 9), lines };
+    .map((atMs) => ({ atMs, kind: 'fault', title: `a fault at ${formatMoment(atMs, clock)}` }));
+  const axis: Axis = { ...window, shades: [], clock, ticks: ticksOf(window, 9, clock.zeroMs), lines };
   const rows = watched.map(({ client, own, fromMs, toMs }) => {
     const up: Segment = { state: 'up', label: '', detail: '', fromMs, toMs };
     const lane = {
@@ -49,14 +51,14 @@ export function clientsPicture(result: RunResult, events: readonly HistoryEvent[
     return laneRow(
       lane.name,
       ribbon(lane, axis, marks),
-      describeLane({ ...lane, segments: [...lane.segments, ...marks] }),
+      describeLane({ ...lane, segments: [...lane.segments, ...marks] }, clock),
     );
   });
   const keys = LEGEND.map(
     ([state, text]) => markup`<span class="item"><span class="key ${state}"></span> ${text}</span> `,
   );
-  return markup`<div class="lanes timeline">${rows}${laneRow('', tickLabels(axis, 'seconds since the run began'))}</div>
-<p class="legend">${keys}</p>`;
+  return markup`<div class="lanes timeline">${rows}${laneRow('', tickLabels(axis, nameAxis(clock)))}</div>
+<p class="legend">${keys}· ${nameAxis(clock)}</p>`;
 }
 
 const LEGEND = [

@@ -2,13 +2,15 @@ import { markup, type Markup } from '../html/escape.js';
 import type { Interval } from '../../../core/interval.js';
 import type { Lane, Segment } from '../shape/segments.js';
 import { tickLabel } from '../shape/window.js';
-import { duration, moment } from '../format.js';
+import { duration } from '../format.js';
+import { formatMoment, type PageClock } from '../clock.js';
 
 /**
  * Coordinates in percent of the width: a picture fills its column and its text keeps its size. With a scaled viewBox
  * text would shrink on a narrow screen.
  */
 export interface Axis extends Interval {
+  clock: PageClock;
   /** Intervals shaded behind every lane. */
   shades: readonly Interval[];
   ticks: readonly number[];
@@ -46,7 +48,9 @@ export function backdrop(axis: Axis): Markup[] {
 
 /** A lane as a ribbon with one rectangle per segment. The label is drawn if it fits; hovering shows everything. */
 export function ribbon(lane: Lane, axis: Axis, over: readonly Segment[] = []): Markup {
-  const summary = lane.segments.slice(0, 12).map((segment) => `${segment.label} from ${moment(segment.fromMs)}`);
+  const summary = lane.segments
+    .slice(0, 12)
+    .map((segment) => `${segment.label} from ${formatMoment(segment.fromMs, axis.clock)}`);
   return strip(24, `${lane.name}: ${summary.join(', ')}`, [
     ...backdrop(axis),
     ...lane.segments.map((one) => segmentBox(one, lane.name, axis)),
@@ -61,37 +65,37 @@ const NARROW = 300;
 /** Approximate width of a character, in px. */
 const CHARACTER = 7;
 
-function segmentBox(segment: Segment, name: string, axis: Interval): Markup {
+function segmentBox(segment: Segment, name: string, axis: Axis): Markup {
   const x = percent(segment.fromMs, axis);
   const width = Math.max(0.15, percent(segment.toMs, axis) - x);
   const needs = segment.label.length * CHARACTER + 8;
   const fits = (px: number) => (width / 100) * px >= needs;
   const label = markup`<text class="${fits(NARROW) ? '' : 'wide-only'}" x="5" y="13">${segment.label}</text>`;
   return markup`<svg x="${x}%" width="${width}%" y="3" height="18"
-class="state ${segment.state}"><title>${titleOf(segment, name)}</title><rect width="100%" height="100%"
+class="state ${segment.state}"><title>${titleOf(segment, name, axis.clock)}</title><rect width="100%" height="100%"
 rx="2"/>${segment.label !== '' && fits(WIDE) ? label : null}</svg>`;
 }
 
 /** A thin bar along the lower edge of a ribbon, for something that happened during a state. */
-function overlay(segment: Segment, name: string, axis: Interval): Markup {
+function overlay(segment: Segment, name: string, axis: Axis): Markup {
   const x = percent(segment.fromMs, axis);
   const width = Math.max(0.4, percent(segment.toMs, axis) - x);
   return markup`<rect class="${segment.state}" x="${x}%" width="${width}%" y="16"
-height="6"><title>${titleOf(segment, name)}</title></rect>`;
+height="6"><title>${titleOf(segment, name, axis.clock)}</title></rect>`;
 }
 
-function titleOf(segment: Segment, name: string): string {
+function titleOf(segment: Segment, name: string, clock: PageClock): string {
   const detail = segment.detail === '' ? '' : ` (${segment.detail})`;
   const what = segment.label === '' ? segment.state : segment.label;
   return (
-    `${name}: ${what}${detail}, ${moment(segment.fromMs)} – ${moment(segment.toMs)}, ` +
+    `${name}: ${what}${detail}, ${formatMoment(segment.fromMs, clock)} – ${formatMoment(segment.toMs, clock)}, ` +
     duration(segment.toMs - segment.fromMs)
   );
 }
 
 /** The lane as text, one line per segment, for keyboard and touch, which cannot hover. */
-export function describeLane(lane: Lane): readonly string[] {
-  const described = lane.segments.slice(0, MOST_DESCRIBED).map((segment) => titleOf(segment, lane.name));
+export function describeLane(lane: Lane, clock: PageClock): readonly string[] {
+  const described = lane.segments.slice(0, MOST_DESCRIBED).map((segment) => titleOf(segment, lane.name, clock));
   const more = lane.segments.length - described.length;
   return more > 0 ? [...described, `and ${more} more stretches`] : described;
 }
@@ -99,13 +103,14 @@ export function describeLane(lane: Lane): readonly string[] {
 const MOST_DESCRIBED = 12;
 
 /** The labels of an axis, as a separate strip. */
-export function tickLabels(axis: Interval & Pick<Axis, 'ticks'>, label: string): Markup {
-  const needed = axis.ticks.reduce((sum, tick) => sum + (tickLabel(tick).length + 2) * CHARACTER, 0);
+export function tickLabels(axis: Interval & Pick<Axis, 'ticks'> & Partial<Axis>, label: string): Markup {
+  const readTick = (tick: number): number => Math.round(tick - (axis.clock?.zeroMs ?? 0));
+  const needed = axis.ticks.reduce((sum, tick) => sum + (tickLabel(readTick(tick)).length + 2) * CHARACTER, 0);
   const isCrowded = needed > NARROW;
   return strip(
     18,
     label,
-    axis.ticks.map((tick, index) => tickText(tick, percent(tick, axis), isCrowded && index % 2 === 1)),
+    axis.ticks.map((tick, index) => tickText(readTick(tick), percent(tick, axis), isCrowded && index % 2 === 1)),
   );
 }
 

@@ -1,6 +1,7 @@
 import type { RouteOutcome } from '../../measure/routes/route-types.js';
 import type { RunResult } from '../../explain/run-result.js';
-import { duration, moment } from '../format.js';
+import { duration } from '../format.js';
+import { findClock, formatMoment, nameAxis } from '../clock.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { laneRow } from '../html/parts.js';
 import type { Lane, Segment } from '../shape/segments.js';
@@ -17,23 +18,27 @@ export function routesPicture(result: RunResult): Markup {
   if (outages.length === 0) return NOTHING;
   const promotedMs = timings.milestones.T6?.atMs;
   const fault = faults.find(({ effectiveAtMs }) => effectiveAtMs !== null)?.effectiveAtMs;
+  const clock = findClock(result);
   const window = windowOver(outages);
   const axis: Axis = {
     ...window,
     shades: [],
-    ticks: ticksOf(window, 9),
+    clock,
+    ticks: ticksOf(window, 9, clock.zeroMs),
     lines: [
-      ...(fault == null ? [] : [{ atMs: fault, kind: 'fault', title: `the fault at ${moment(fault)}` }]),
-      ...(promotedMs === undefined ? [] : [{ atMs: promotedMs, kind: 'write', title: `T6 at ${moment(promotedMs)}` }]),
+      ...(fault == null ? [] : [{ atMs: fault, kind: 'fault', title: clock.name }]),
+      ...(promotedMs === undefined
+        ? []
+        : [{ atMs: promotedMs, kind: 'write', title: `T6 at ${formatMoment(promotedMs, clock)}` }]),
     ],
   };
   const rows = routes.map((route) => {
     const lane = laneOf(route, findRouteEnd(result, route.name) !== undefined, promotedMs);
-    return laneRow(route.name, ribbon(lane, axis), describeLane(lane));
+    return laneRow(route.name, ribbon(lane, axis), describeLane(lane, clock));
   });
-  return markup`<div class="lanes routes">${rows}${laneRow('', tickLabels(axis, 'seconds since the run began'))}</div>
+  return markup`<div class="lanes routes">${rows}${laneRow('', tickLabels(axis, nameAxis(clock)))}</div>
 <p class="legend"><span class="item"><span class="key down"></span> no leader takes writes</span>
-<span class="item"><span class="key starting"></span> the route is not back yet</span></p>`;
+<span class="item"><span class="key starting"></span> the route is not back yet</span> · ${nameAxis(clock)}</p>`;
 }
 
 /** The outages, with some room around them. */

@@ -24,7 +24,7 @@ export function scatter(points: Points, rates: Rates, axis: Axis, label: string)
   const hovers = Array.from({ length: bins }, (_, bin) => {
     const x = Math.round(bin * binWidth * 10) / 10;
     return markup`<rect class="hover" x="${x}" width="${Math.round(binWidth * 10) / 10}"
-height="${HEIGHT}"><title>${describeBin(rates, bin)}</title></rect>`;
+height="${HEIGHT}"><title>${describeBin(rates, bin, axis.clock)}</title></rect>`;
   });
   return strip(HEIGHT, label, [
     ...backdrop(axis),

@@ -1,6 +1,6 @@
 import { markup, type Markup } from '../html/escape.js';
 import type { Rates } from '../shape/rates.js';
-import { moment } from '../format.js';
+import { formatMoment, type PageClock } from '../clock.js';
 import { backdrop, strip, type Axis } from './lane.js';
 
 /** Number of bins: as many as a screen can resolve. */
@@ -26,7 +26,7 @@ export function throughput(rates: Rates, axis: Axis, label: string, height: numb
   return strip(height, label, [
     ...backdrop(axis),
     markup`<svg viewBox="${box}" preserveAspectRatio="none" width="100%" height="100%">${areas}`,
-    ...rates.ok.map((_, bin) => hover(rates, bin)),
+    ...rates.ok.map((_, bin) => hover(rates, bin, axis.clock)),
     markup`</svg>`,
   ]);
 }
@@ -62,16 +62,16 @@ function areaPath(base: readonly number[], top: readonly number[], scale: number
   return `${path}Z`;
 }
 
-function hover(rates: Rates, bin: number): Markup {
-  return markup`<rect class="hover" x="${bin}" width="1" height="100"><title>${describeBin(rates, bin)}</title></rect>`;
+function hover(rates: Rates, bin: number, clock: PageClock): Markup {
+  return markup`<rect class="hover" x="${bin}" width="1" height="100"><title>${describeBin(rates, bin, clock)}</title></rect>`;
 }
 
 /** "17.400 s – 17.600 s: acknowledged 98/s, rejected 4/s". */
-export function describeBin(rates: Rates, bin: number): string {
+export function describeBin(rates: Rates, bin: number, clock: PageClock): string {
   const fromMs = rates.fromMs + bin * rates.binMs;
   const toMs = Math.min(rates.toMs, fromMs + rates.binMs);
   const said = OUTCOMES.map((outcome) => ({ outcome, value: rates[outcome][bin] ?? 0 }))
     .filter(({ value }) => value > 0)
     .map(({ outcome, value }) => `${outcome === 'ok' ? 'acknowledged' : outcome} ${value.toFixed(0)}/s`);
-  return `${moment(fromMs)} – ${moment(toMs)}: ${said.length > 0 ? said.join(', ') : 'nothing'}`;
+  return `${formatMoment(fromMs, clock)} – ${formatMoment(toMs, clock)}: ${said.length > 0 ? said.join(', ') : 'nothing'}`;
 }

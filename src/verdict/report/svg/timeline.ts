@@ -7,7 +7,8 @@ import { steadyRatesOf } from '../shape/rates.js';
 import { shownFailovers } from '../shape/failovers.js';
 import { milestonesSeen } from '../shape/milestones-and-phases.js';
 import type { Lane, Segment } from '../shape/segments.js';
-import { MILESTONE_LABELS, moment } from '../format.js';
+import { MILESTONE_LABELS } from '../format.js';
+import { formatMoment, nameAxis, type PageClock } from '../clock.js';
 import { axisOf } from './axis.js';
 import { anchor, backdrop, percent, ribbon, describeLane, strip, tickLabels, type Axis } from './lane.js';
 import { BINS, formatAxisTop, throughput } from './throughput.js';
@@ -17,6 +18,7 @@ export function timeline(result: RunResult, events: readonly HistoryEvent[]): Ma
   const axes = axisOf(result, events);
   if (!axes) return markup`<p class="empty">There was no load to draw.</p>`;
   const axis = axes.writes;
+  const { clock } = axis;
   const lanes = lanesOf(events, axis);
   const group = (title: string, rows: readonly Markup[]) =>
     rows.length === 0 ? [] : [markup`<h3>${title}</h3>`, ...rows];
@@ -25,8 +27,8 @@ export function timeline(result: RunResult, events: readonly HistoryEvent[]): Ma
       .filter((lane) => lane.segments.length > 0)
       .map((lane) =>
         laneRow(lane.name, ribbon(lane, axis, lanes.stale.get(lane.name)), [
-          ...describeLane(lane),
-          ...describeStaleWrites(lanes.stale.get(lane.name)),
+          ...describeLane(lane, clock),
+          ...describeStaleWrites(clock, lanes.stale.get(lane.name)),
         ]),
       );
   const flags = strip(FLAGS_HEIGHT, 'milestones', [
@@ -37,7 +39,7 @@ export function timeline(result: RunResult, events: readonly HistoryEvent[]): Ma
     const rates = steadyRatesOf(events, kind, over, BINS);
     return laneRow(`${kind}s (${formatAxisTop(rates)})`, throughput(rates, over, `${kind}s per second`, 34));
   };
-  const milestones = describeMilestones(result);
+  const milestones = describeMilestones(result, clock);
   const groups = [
     milestones.length === 0 ? NOTHING : laneRow('', flags, milestones),
     group('Faults', rows(lanes.faults)),
@@ -45,7 +47,7 @@ export function timeline(result: RunResult, events: readonly HistoryEvent[]): Ma
     group('Nodes, as each reported when asked directly', rows(lanes.nodes)),
     group("HAProxy's view of each server", rows(lanes.proxy)),
     group('Load through the route', [load('write', axis), load('read', axes.reads)]),
-    laneRow('', tickLabels(axis, 'seconds since the run began')),
+    laneRow('', tickLabels(axis, nameAxis(clock))),
   ];
   const legend = [...LEGEND, ...axis.lines.filter(({ kind }) => kind === 'limit').map(({ title }) => ['limit', title])];
   return markup`<div class="lanes timeline">
@@ -53,7 +55,7 @@ ${groups}
 </div>
 <p class="legend">
 ${legend.map(([state = '', text = '']) => markup`<span class="item"><span class="key ${state}"></span> ${text}</span> `)}·
-seconds since the run began
+${nameAxis(clock)}
 </p>`;
 }
 
@@ -71,9 +73,10 @@ const LEGEND = [
   ['stale', 'stale writes acknowledged'],
 ] as const;
 
-function describeStaleWrites(stretches: readonly Segment[] = []): string[] {
+function describeStaleWrites(clock: PageClock, stretches: readonly Segment[] = []): string[] {
   return stretches.map(
-    ({ label, detail, fromMs, toMs }) => `${label} on ${detail}, ${moment(fromMs)} – ${moment(toMs)}`,
+    ({ label, detail, fromMs, toMs }) =>
+      `${label} on ${detail}, ${formatMoment(fromMs, clock)} – ${formatMoment(toMs, clock)}`,
   );
 }
 
@@ -83,9 +86,9 @@ const milestonesOfAll = (result: RunResult) =>
     milestonesSeen(timings).map((milestone) => ({ ...milestone, failover })),
   );
 
-function describeMilestones(result: RunResult): string[] {
+function describeMilestones(result: RunResult, clock: PageClock): string[] {
   return milestonesOfAll(result).map(
-    ({ name, atMs, source }) => `${name} ${MILESTONE_LABELS[name]}, ${moment(atMs)} (${source})`,
+    ({ name, atMs, source }) => `${name} ${MILESTONE_LABELS[name]}, ${formatMoment(atMs, clock)} (${source})`,
   );
 }
 
@@ -118,7 +121,9 @@ function milestoneFlags(result: RunResult, axis: Axis): Markup[] {
     // Alternating heights keep neighbours from overlapping on a narrow screen.
     low = index > 0 && x - (flags[index - 1]?.[0]?.x ?? 0) < STAGGER_ROOM ? !low : false;
     const label = [...Map.groupBy(flag, ({ failover }) => failover).values()].map(flagLabel).join(', ');
-    const title = flag.map(({ name, atMs }) => `${name} ${MILESTONE_LABELS[name]}, ${moment(atMs)}`).join('; ');
+    const title = flag
+      .map(({ name, atMs }) => `${name} ${MILESTONE_LABELS[name]}, ${formatMoment(atMs, axis.clock)}`)
+      .join('; ');
     const y = low ? 27 : 13;
     return markup`<g class="flag"><title>${title}</title><line x1="${x}%" x2="${x}%" y1="${y + 4}"
 y2="${FLAGS_HEIGHT}"/><text x="${x}%" y="${y}" text-anchor="${anchor(x)}">${label}</text></g>`;

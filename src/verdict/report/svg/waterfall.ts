@@ -2,7 +2,8 @@ import { formatBound, formatEstimate, type DurationRange } from '../../../core/u
 import type { FailoverTimings, MilestoneName, PhaseTiming } from '../../measure/results.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { ticksOf } from '../shape/window.js';
-import { phaseBounds, duration, moment, PHASE_LABELS, PHASE_NAMES } from '../format.js';
+import { phaseBounds, duration, PHASE_LABELS, PHASE_NAMES } from '../format.js';
+import { formatMoment, nameAxis, type PageClock } from '../clock.js';
 import { percent, strip, tickLabels } from './lane.js';
 import { formatLength } from '../lower-bounds.js';
 import { PHASES, type PhaseName } from '../../model/phases.js';
@@ -20,8 +21,8 @@ const ENDS: Readonly<Record<PhaseName, readonly [MilestoneName, ...MilestoneName
 
 interface Row {
   name: string;
-  /** The observers of both ends: "T0 by fault:kill, T3 by etcd-watch". */
-  sources: string;
+  /** The milestones at its ends. */
+  milestones: readonly MilestoneName[];
   text: string;
   timing: PhaseTiming;
   /** Bounds of the duration; `off` is the uncertainty as text: "± 17 ms". */
@@ -46,13 +47,13 @@ export interface OpenParts {
 type Judged = Pick<Row, 'limitMs' | 'worstMs'>;
 
 interface Scale {
-  originMs: number;
-  axis: { fromMs: number; toMs: number };
+  fromMs: number;
+  toMs: number;
   ticks: readonly number[];
 }
 
-/** The outage with its phases below, each at its start, in seconds after the fault took effect. */
-export function waterfall(timings: FailoverTimings, judged: Judged, open: OpenParts): Markup {
+/** The outage with its phases below, each at its start on the page's clock. */
+export function waterfall(timings: FailoverTimings, judged: Judged, open: OpenParts, clock: PageClock): Markup {
   const { limitMs, worstMs } = judged;
   const rows = [...wholeOutage(timings, judged, open.isOutageOpen), ...phaseRows(timings, open.phases)];
   if (rows.length === 0) return markup`<p class="empty">There was no failover to break down into phases.</p>`;
@@ -63,15 +64,18 @@ export function waterfall(timings: FailoverTimings, judged: Judged, open: OpenPa
   // A limit far beyond the outage would squeeze the phases. It is then only written beside the bar.
   const isLimitDrawn = limitAtMs - originMs <= 2 * (Math.max(...ends) - originMs);
   if (isLimitDrawn) ends.push(limitAtMs);
-  const axis = { fromMs: Math.min(0, firstMs - originMs), toMs: Math.max(1, (Math.max(...ends) - originMs) * 1.02) };
-  const scale: Scale = { originMs, axis, ticks: ticksOf(axis, 9) };
-  const labels = tickLabels({ ...axis, ticks: scale.ticks }, 'seconds after the fault took effect');
+  const axis = {
+    fromMs: Math.min(originMs, firstMs),
+    toMs: originMs + Math.max(1, (Math.max(...ends) - originMs) * 1.02),
+  };
+  const scale: Scale = { ...axis, ticks: ticksOf(axis, 9, clock.zeroMs) };
+  const labels = tickLabels({ ...scale, clock }, nameAxis(clock));
   return markup`<div class="waterfall">
-${rows.map((row) => rowMarkup(row, scale))}
+${rows.map((row) => rowMarkup(row, scale, sourcesOf(timings, row.milestones, clock)))}
 <div class="row"><div class="name"></div>${labels}<div class="value"></div></div>
 </div>
 <p class="legend"><span class="item"><span class="key measured"></span> measured</span> ${worstMs === undefined ? NOTHING : WORST_KEY}<span class="item"><span
-class="key whisker"></span> uncertainty</span> ${isLimitDrawn ? LIMIT_KEY : NOTHING}· seconds after the fault took effect</p>`;
+class="key whisker"></span> uncertainty</span> ${isLimitDrawn ? LIMIT_KEY : NOTHING}· ${nameAxis(clock)}</p>`;
 }
 
 const WORST_KEY = markup`<span class="item"><span class="key measured worst"></span> at worst, ${CALCULATED}</span> `;
@@ -88,7 +92,7 @@ function wholeOutage(timings: FailoverTimings, judged: Judged, isLowerBound: boo
     {
       name: 'writes down',
       text: isLowerBound ? 'they did not come back by themselves' : 'T1–T8 · last write → first write',
-      sources: sourcesOf(timings, ['T1', 'T8']),
+      milestones: ['T1', 'T8'],
       timing,
       between: between ?? phaseBounds(timing),
       off: between && !isLowerBound ? `(the cluster itself ${formatEstimate(between)})` : '',
@@ -120,7 +124,7 @@ function phaseRows(timings: FailoverTimings, healed: readonly PhaseName[]): Row[
     rows.push({
       name: PHASE_NAMES[name],
       text: `${span} · ${PHASE_LABELS[name]}`,
-      sources: sourcesOf(timings, ends),
+      milestones: ends,
       timing,
       between: phaseBounds(timing),
       off: `± ${duration(timing.uncertaintyMs)}`,
@@ -133,12 +137,12 @@ function phaseRows(timings: FailoverTimings, healed: readonly PhaseName[]): Row[
   return rows;
 }
 
-function sourcesOf({ milestones }: FailoverTimings, names: readonly MilestoneName[]): string {
+function sourcesOf({ milestones }: FailoverTimings, names: readonly MilestoneName[], clock: PageClock): string {
   const seen = names.flatMap((name) => {
     const milestone = milestones[name];
     return milestone
       ? [
-          `${name} at ${moment(milestone.atMs)} ± ${duration(milestone.uncertaintyMs)} by ${milestone.source}, ` +
+          `${name} at ${formatMoment(milestone.atMs, clock)} ± ${duration(milestone.uncertaintyMs)} by ${milestone.source}, ` +
             `event #${milestone.event}`,
         ]
       : [];
@@ -146,10 +150,10 @@ function sourcesOf({ milestones }: FailoverTimings, names: readonly MilestoneNam
   return seen.join('; ');
 }
 
-function rowMarkup(row: Row, scale: Scale): Markup {
+function rowMarkup(row: Row, scale: Scale, sources: string): Markup {
   const { name, text, timing, between, off, whole, limitMs, worstMs } = row;
   const length = formatLength(timing.measuredMs, row.isLowerBound);
-  const lines = [`${name}: ${length} ${off}`, `Seen: ${row.sources}`];
+  const lines = [`${name}: ${length} ${off}`, `Seen: ${sources}`];
   const picture = strip(34, lines.join('. '), drawing(row, scale, lines.join('\n')));
   const limit =
     limitMs === undefined
@@ -164,10 +168,10 @@ function rowMarkup(row: Row, scale: Scale): Markup {
 `;
 }
 
-function drawing(row: Row, { originMs, axis, ticks }: Scale, title: string): Markup[] {
-  const { timing, between, fromMs, whole, limitMs = Infinity, worstMs } = row;
+function drawing(row: Row, { ticks, ...axis }: Scale, title: string): Markup[] {
+  const { timing, between, fromMs, limitMs = Infinity, worstMs } = row;
   const state = between.minMs > limitMs ? 'longer' : '';
-  const x = (ms: number) => percent(fromMs - originMs + ms, axis);
+  const x = (ms: number) => percent(fromMs + ms, axis);
   const span = (from: number, to: number) => Math.max(0.3, x(to) - x(from));
   const { measuredMs } = timing;
   const upright = (ms: number) => markup`<line class="whisker" x1="${x(ms)}%" x2="${x(ms)}%" y1="12" y2="22"/>`;
@@ -180,7 +184,7 @@ function drawing(row: Row, { originMs, axis, ticks }: Scale, title: string): Mar
       ? NOTHING
       : markup`<rect class="measured worst ${worstMs > limitMs ? 'longer' : ''}" x="${x(0)}%"
 width="${span(0, worstMs)}%" y="10" height="14" rx="2"/>`,
-    markup`<rect class="measured ${state} ${whole ? 'whole' : ''}" x="${x(0)}%"
+    markup`<rect class="measured ${state}" x="${x(0)}%"
 width="${span(0, measuredMs)}%" y="10" height="14" rx="2"/>`,
     markup`<line class="whisker" x1="${x(between.minMs)}%" x2="${x(between.maxMs)}%" y1="17" y2="17"/>`,
     upright(between.minMs),

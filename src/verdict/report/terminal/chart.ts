@@ -2,6 +2,7 @@ import asciichart from 'asciichart';
 import type { HistoryEvent } from '../../../history/events.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { ratesOf, slowestAcksOf } from '../shape/rates.js';
+import { findClock } from '../clock.js';
 import { marksOf, tickLabel, ticksOf, windowOf, type Mark } from '../shape/window.js';
 import { formatPowerOfTen } from '../format.js';
 import { clip, colorsFor, type Colors } from './text.js';
@@ -38,7 +39,7 @@ export function chartLines(
           c.dim(clip('  latency of the slowest write acknowledged, logarithmic', width)),
           ...latencyLines(events, window, room, c),
         ]),
-    ...axisLines(window, room).map((line) => c.dim(line)),
+    ...axisLines(window, room, findClock(result).zeroMs).map((line) => c.dim(line)),
     ...markLines(marksOf(result), window, room, c),
   ];
 }
@@ -95,12 +96,12 @@ function columnOf(ms: number, window: Interval, room: number): number {
   return Math.min(room - 1, Math.max(0, Math.floor(share * room)));
 }
 
-function axisLines(window: Interval, room: number): string[] {
+function axisLines(window: Interval, room: number, zeroMs: number): string[] {
   const line = new Array<string>(room).fill('─');
   const labels = new Array<string>(room + 4).fill(' ');
-  for (const tick of ticksOf(window, Math.max(2, Math.floor(room / 9)))) {
+  for (const tick of ticksOf(window, Math.max(2, Math.floor(room / 9)), zeroMs)) {
     const at = columnOf(tick, window, room);
-    const label = tickLabel(tick);
+    const label = tickLabel(Math.round(tick - zeroMs));
     line[at] = '┬';
     if (at + label.length <= room) put(labels, at, label);
   }
