@@ -99,7 +99,9 @@ export function outage(result: RunResult, isHarm: boolean): Reading {
   const isHealed = !lastsUntilHeal && records[0]?.end === 'healed';
   const isSummed = longest && (isHarm || longest.measuredMs >= longestMs + HICCUPS_MS);
   const [ms, outages] = isSummed ? [longest.measuredMs, longest.parts?.length ?? 1] : [longestMs, 1];
-  const shown = result.causes?.find((one) => hasTag(one.check, 'write-outage') && (one.timeSpent ?? (one.state && !one.state.isAside)));
+  const shown = result.causes?.find(
+    (one) => hasTag(one.check, 'write-outage') && (one.timeSpent ?? (one.state && !one.state.isAside)),
+  );
   const reading: Reading = {
     ...timed('outage', ms, lastsUntilHeal || isHealed, 'writes were down'),
     ...(isHealed && { lastsUntilHeal, isHealed }),

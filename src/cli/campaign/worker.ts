@@ -35,13 +35,16 @@ export async function workerCommand({ queue: url, idle, allowCommands }: WorkerC
   if (process.send && !process.connected) orphaned();
   // The channel must not keep this process alive.
   process.channel?.unref();
+  // Nobody reads the output of a worker that a command has started.
+  const announce = (text: string): void =>
+    process.connected ? void process.send?.(text, (error: Error | null) => error && log(text)) : log(text);
   raiseOwnPriority();
   const engine = await connectEngine();
   await sweep(engine, log);
   const queue = await RoundQueue.open(address, buildId());
   try {
     const made = await withTemporaryFolder((out) =>
-      work({ queue, address, engine, out, idleMs, allowCommands, signal, log }),
+      work({ queue, address, engine, out, idleMs, allowCommands, signal, log, announce }),
     );
     return { exitCode: ExitCode.pass, stdout: `ran ${plural(made, 'round')}; none is waiting for this version\n` };
   } finally {

@@ -4,6 +4,7 @@ import { expect } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
 import { judge } from '../../verdict/judge/judge.js';
+import { renderMarkdown } from '../../verdict/report/run-document.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
 import { readStoredRun } from '../histories/stored-run.js';
 import { law } from './law.js';
@@ -84,6 +85,7 @@ law(
     if (result.writes.attempted === 0) return;
 
     expect(squeeze(text), text).toContain(squeeze(ERROR));
+    expect(renderMarkdown(result, events)).toContain(ERROR);
     const rows = result.state?.rows.filter(({ isMinor }) => !isMinor) ?? [];
     expect(rows.length, text).toBeGreaterThan(0);
     for (const row of rows) expect(squeeze(text), text).toContain(squeeze(row.of + row.text));

@@ -22,7 +22,7 @@ export function law<Case>(name: string, cases: Cases<Case>, check: (one: Case) =
   const examples = (cases.examples ?? []).map((one): [Case] => [one]);
   const extent =
     SEARCH_MS > 0
-      ? { numRuns: Number.MAX_SAFE_INTEGER, interruptAfterTimeLimit: SEARCH_MS }
+      ? { numRuns: Number.MAX_SAFE_INTEGER, plugins: [fc.interruptAfterTimeLimit(SEARCH_MS)] }
       : { numRuns: cases.count + examples.length };
   it(name, { timeout: SEARCH_MS + SPARE_MS }, async () => {
     let held = 0;

@@ -204,6 +204,7 @@ function listSections(run: Run): Block[] {
       accountSection(result),
       faults,
       differences,
+      isQuoted && excerpt,
       ...foldOnPage(
         result.writes.attempted > 0 && [decisions, course],
         Object.keys(result.settings).length > 0 && settings,

@@ -34,9 +34,10 @@ export function startWorkers(
   let isOver = false;
   const start = () => {
     const startedMs = performance.now();
-    // By the channel a worker learns that this process was killed.
+    // By the channel a worker announces its long waits, and learns that this process was killed.
     const options = { env, reject: false, stdout: 'ignore', ipc: true, forceKillAfterDelay } as const;
     const worker = execa('node', [CLI, 'worker', '--queue', url, ...flags], options);
+    worker.nodeChildProcess.on('message', (line) => typeof line === 'string' && notify(line));
     const stop = (): void => void worker.kill('SIGTERM');
     active.add(stop);
     const ended = worker.then(({ exitCode, signal, stderr }) => {

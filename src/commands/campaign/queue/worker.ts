@@ -19,6 +19,7 @@ import { provideImages } from '../../../infra/setup/stack-images.js';
 import { runImageNeeds } from '../../../run/stack/image-needs.js';
 import { isForOneHost, type QueueAddress } from './address.js';
 import { countsForRoutes } from '../route-analysis.js';
+import { openBriefView } from '../../../run/jobs/brief-view.js';
 import { holdRound } from './hold.js';
 import { measureHost } from './measure-host.js';
 import type { RoundQueue, Task } from './round-queue.js';
@@ -39,6 +40,8 @@ export interface WorkerOptions {
   allowCommands?: boolean | undefined;
   signal: AbortSignal;
   log: (line: string) => void;
+  /** Gets the lines about long waits, and about the loading of data. */
+  announce?: (line: string) => void;
 }
 
 /** Between two looks into an empty queue, and between two attempts to deliver a result. */
@@ -192,12 +195,12 @@ async function runTask(
   executor: LocalExecutor,
   options: WorkerOptions,
 ): Promise<AfterRound> {
-  const { queue, signal } = options;
+  const { queue, signal, log, announce = log } = options;
   const { campaign, store, keepAll, job: single } = joined;
   joined.hostFacts ??= await hostFactsFor(joined, executor, options);
   const own = single && { loopShare: single.loopShare, reproduce: single.reproduce, isRepeatedByCaller: false };
   const job = { ...roundJob(joined, task.cell, task.round), ...own };
-  const outcome = await executor.run(job);
+  const outcome = await executor.run(job, () => openBriefView(job, announce, log));
   signal.throwIfAborted();
   const { directory } = outcome;
   const round = await roundFrom(job, outcome, store);
