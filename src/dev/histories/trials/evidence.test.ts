@@ -66,3 +66,13 @@ it('measures the outage of an interrupted run in which all writes hung, and show
   expect(headline).toMatch(/interrupted.*40\.8 s/);
   expect(rows.patroni2).toMatch(/completes no commit/);
 });
+
+it('advises the repair of a replica whose WAL is gone before the prevention, unless an archive may have that WAL', () => {
+  const { scenario, events } = load('trials/wal-recycled');
+  const listFixes = (archive: boolean): string[] =>
+    judge({ ...scenario, stack: { ...scenario.stack, archive } }, events).causes[0].fixes.flatMap(
+      ({ changes }) => changes,
+    );
+  expect(listFixes(false)).toEqual([expect.stringContaining('reinit'), expect.stringContaining('use_slots')]);
+  expect(listFixes(true)).toEqual([expect.stringContaining('use_slots')]);
+});

@@ -81,8 +81,9 @@ export function chooseNodeRemedies(analysis: Analysis): Remedy[] {
     const { tag, isLasting = false } = obstacleOf(facts, node, sinceMs) ?? {};
     const repair = logs.findLast((log) => log.tag === 'rewind-failed' || REPAIRED.includes(log.tag))?.tag;
     const obstacle = repair === 'rewind-failed' ? repair : tag;
+    const isFinal = isLasting || (tag === 'wal-removed' && isGoneForGood(logs, analysis));
     const isStuck =
-      obstacle === 'rewind-failed' ? !isRewindPostponed(logs) : isLasting && !hasReplayedLately(facts, node);
+      obstacle === 'rewind-failed' ? !isRewindPostponed(logs) : isFinal && !hasReplayedLately(facts, node);
     return NODE_REMEDIES.filter(({ when }) => when({ analysis, node, logs, obstacle, isStuck }));
   });
 }
@@ -96,6 +97,12 @@ export function listAbsent({ nodeErrors, rejoin }: Analysis): string[] {
 function needsNewCopy({ analysis, obstacle, isStuck }: AbsentNode): boolean {
   const isOfData = obstacle !== undefined && obstacle !== 'slot-missing' && obstacle !== 'login-refused';
   return isOfData && isStuck && analysis.ledger.truth?.inRecovery === false;
+}
+
+/** Without an archive, no cycle of Patroni brings removed WAL back, so two retries of PostgreSQL are proof enough. */
+function isGoneForGood(logs: readonly LogLine[], { scenario: { stack } }: Analysis): boolean {
+  const times = logs.filter(({ tag }) => tag === 'wal-removed').map(({ t }) => t);
+  return !stack.archive && !stack.project && (times.at(-1) ?? 0) - (times[0] ?? 0) >= RETRIES_MS;
 }
 
 /** A node that cannot stream may still be catching up from the archive. */
