@@ -9,11 +9,15 @@ import { findSourceHost } from './shared-machines.js';
 import type { Findings } from '../cluster/source/section.js';
 import type { Deployment } from './deployment.js';
 import { admitProxies } from './proxy-logins.js';
+import { nameMember } from '../core/node-names.js';
 
 /** Gives the hosts the addresses of the user's answers, and notes the edges that stay open. */
 
 /** The name by which `--accept` takes all open edges to be as we propose. */
 const OPEN_EDGE = 'server-address';
+
+/** A stack file keeps these words, so they have no address. */
+const ROLES: Readonly<Record<string, string>> = { dcs: 'the DCS', proxy: "the proxy's host", vip: 'the virtual IP' };
 
 type Edges = Pick<LoadedDeployment, 'openEdges' | 'proxyLogins'>;
 type Placed = Pick<Loading, 'source' | 'nodes' | 'statedHosts'> & Partial<Pick<LoadedDeployment, 'hostLabels'>>;
@@ -48,14 +52,14 @@ export function stateOwnAddresses(placed: Placed, findings: Findings): void {
   }
   if (machines.some(findInventoryAddress))
     findings.assume("the hosts' own addresses", 'pg_hba admits them; the inventory only tells where Ansible connects', {
-      kind: 'premise',
+      kind: 'guess',
       guess: 'addresses',
     });
 }
 
 export function resolveEdges(loading: Placed & Deployment, findings: Findings): Edges {
   const { source, patroni } = loading;
-  const { graph, standIns, machines } = loading.nodes.network;
+  const { graph, standIns } = loading.nodes.network;
   const isRunning = source.hosts !== undefined;
   for (const [host, address] of Object.entries(standIns.names).filter(([name]) =>
     /^(patroni|dcs|proxy|vip)\d$/.test(name),
@@ -74,9 +78,10 @@ export function resolveEdges(loading: Placed & Deployment, findings: Findings): 
     !!source.cluster && (affects === 'dcs' || affects === 'promotion');
   const { admitted, unknown } = admitProxies(loading, loading.nodes.network, listStated);
   const openEdges = [...graph.listOpenEdges({ listNodes, listStated }).filter((one) => !isShown(one)), ...unknown];
+  const members = loading.nodes.members.list();
   for (const { at, was, to, affects } of openEdges) {
-    const hosts = to.map((host) => machines.find(({ node }) => node === host)?.name ?? host);
-    const why = `assumed: its address leads to ${hosts.join(' or ')}`;
+    const hosts = new Set(to.map((host) => ROLES[host.replace(/\d+$/, '')] ?? nameMember(host, members)));
+    const why = `assumed: its address leads to ${[...hosts].join(' or ')}`;
     const option = isRunning ? {} : { option: CLUSTER_OPTION };
     findings.changes.push({ at, was, why, kind: 'assumed', affects, name: OPEN_EDGE, guess: 'edges', ...option });
   }

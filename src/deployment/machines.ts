@@ -122,6 +122,11 @@ export function ownAddresses(machine: Machine, all: readonly Machine[], servers:
   return [...new Set([...own.filter((host) => !isTypo(host)), ...declared.filter((host) => !isCopied(host))])];
 }
 
+/** Returns the addresses and the name that a node's own file has. */
+export function listOwnHosts(machine: Machine): string[] {
+  return [...claimsOf(machine), ...(machine.name === undefined ? [] : [machine.name])];
+}
+
 /** An address in `listen` counts twice: a server does not start with a wrong one. */
 function claimsOf({ postgres, rest }: Machine): string[] {
   return [postgres, rest]
@@ -134,4 +139,9 @@ function claimsOf({ postgres, rest }: Machine): string[] {
 function hasSamePorts(one: Machine, other: Machine): boolean {
   const port = (machine: Machine): number | undefined => (machine.postgres.announces ?? machine.rest.announces)?.port;
   return port(one) === port(other);
+}
+
+export function hasOtherPort(machine: Machine, service: ServiceName): boolean {
+  const { listens, announces } = machine[service];
+  return listens[0]?.port !== undefined && announces?.port !== undefined && listens[0].port !== announces.port;
 }

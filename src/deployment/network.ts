@@ -3,7 +3,15 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Server } from '../cluster/components/haproxy/servers.js';
 import type { Address } from '../cluster/topology/layout.js';
 import { isSameHost, LOOPBACK, parseHost, type Endpoint } from '../cluster/source/addresses.js';
-import { isTrial, ownAddresses, readMachine, SERVICES, type Machine, type ServiceName } from './machines.js';
+import {
+  hasOtherPort,
+  isTrial,
+  ownAddresses,
+  readMachine,
+  SERVICES,
+  type Machine,
+  type ServiceName,
+} from './machines.js';
 import { StandIns } from './stand-ins.js';
 import { Graph } from './graph.js';
 import type { StatedCluster } from '../cluster/source/stated-cluster.js';
@@ -123,9 +131,4 @@ export class Network {
     const reached = listens.length === 0 || this.isForwarded(machine, service) ? announces : listens[0];
     return reached?.port === undefined ? [] : [reached.port];
   }
-}
-
-function hasOtherPort(machine: Machine, service: ServiceName): boolean {
-  const { listens, announces } = machine[service];
-  return listens[0]?.port !== undefined && announces?.port !== undefined && listens[0].port !== announces.port;
 }

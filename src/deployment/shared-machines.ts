@@ -1,7 +1,7 @@
 import { isSameHost } from '../cluster/source/addresses.js';
 import type { Findings } from '../cluster/source/section.js';
 import type { Source, SourceHost } from '../cluster/source/source.js';
-import { PREMISE } from '../cluster/components/patroni/source/reasons.js';
+import { BY_DEFAULT } from '../cluster/components/patroni/source/reasons.js';
 import type { Programs } from './deployment.js';
 import type { Network } from './network.js';
 
@@ -32,7 +32,7 @@ export function findSharedMachines(
     if (machine) byMachine.set(machine.name, (byMachine.get(machine.name) ?? new Set<string>()).add(host));
   const isShared = (name: string): boolean => (byMachine.get(name)?.size ?? 0) > 1;
   if (placed.some(({ machine }) => machine?.isLabel && isShared(machine.name)))
-    findings.assume('labels in deploy.placement', 'services with the same label run on one machine', PREMISE);
+    findings.assume('labels in deploy.placement', 'services with the same label run on one machine', BY_DEFAULT);
   const shared = [...byMachine.values()].filter(({ size }) => size > 1).map((hosts) => [...hosts]);
   return shared.length > 0 ? shared : undefined;
 }

@@ -15,7 +15,7 @@ import {
 } from '../core/packages.js';
 import type { MemberIdentity } from '../cluster/components/patroni/discover.js';
 import type { Substitutes } from '../cluster/source/source.js';
-import { BIN_DIR_VERSION, STATED_RELEASE, type Change } from '../cluster/topology/changes.js';
+import { BIN_DIR_VERSION, HAPROXY_VERSION, STATED_RELEASE, type Change } from '../cluster/topology/changes.js';
 import { branchOf, presenceIn, type Running } from '../cluster/components/known-bugs/bug.js';
 import { FROZEN_CONNECTIONS } from '../cluster/components/known-bugs/table.js';
 import { parseOrigin } from '../cluster/topology/origins.js';
@@ -63,7 +63,16 @@ export function nearestPackages(told: Running, stated?: Running, substitutes: Su
     const reason = new Map(Object.entries(substitutes)).get(program)?.why;
     const why = `changed: ${reason === undefined ? '' : `${reason}, and `}${taken}`;
     const at = told[program] === undefined ? STATED_RELEASE : 'GET /patroni';
-    return [{ at, was: `${title} ${wanted}`, why, kind: 'equivalent', routine: false }];
+    return [
+      {
+        at,
+        was: `${title} ${wanted}`,
+        why,
+        kind: 'equivalent',
+        routine: false,
+        ...(program === 'haproxy' && { name: HAPROXY_VERSION }),
+      },
+    ];
   });
   const others = Object.entries(origins).filter(([, origin]) => origin !== suite);
   return { suite, ...(others.length > 0 && { versions: Object.fromEntries(others) }), changes };

@@ -34,16 +34,17 @@ describe('has no name of the twin, and a fix or a reason for each warning:', () 
 describe('an assumption', () => {
   const assumed = async (change: Change) => (await auditStatically({ change })).cluster?.assumptions ?? [];
 
-  it('about the names of servers is one line', async () => {
-    expect((await assumed(BY_NAME)).filter((one) => one.includes('db1'))).toEqual([
-      expect.stringMatching(/haproxy.cfg:\d+ and 2 more\): .* db1, db2 and db3/),
-    ]);
+  it("is none about servers that have the nodes' own names", async () => {
+    expect((await assumed(BY_NAME)).filter((one) => one.includes('db1'))).toEqual([]);
   });
 
   it('about other addresses says which node each is', async () => {
-    expect(await assumed(replace('192.0.2.', '198.51.100.', 'haproxy.cfg'))).toContainEqual(
-      expect.stringMatching(/other addresses of db1, db2 and db3/),
-    );
+    const all = await assumed(replace('192.0.2.', '198.51.100.', 'haproxy.cfg'));
+    expect(all.flatMap((one) => /^server (\w+) .* (\w+)$/.exec(one)?.slice(1).join() ?? [])).toEqual([
+      'db1,db1',
+      'db2,db2',
+      'db3,db3',
+    ]);
   });
 
   it('claims no verification where the files have sslmode require', async () => {
@@ -70,7 +71,7 @@ describe('an assumption', () => {
     const change = all(replace('0.0.0.0:5432', '127.0.0.1:5432'), replace(/(2\.1\d):5432/g, '$1:7433'));
     const { warnings, cluster } = await auditStatically({ change });
     expect(warnings).toEqual([]);
-    expect(cluster?.assumptions).toContainEqual(expect.stringContaining('it is forwarded'));
+    expect(cluster?.assumptions).toContainEqual(expect.stringContaining('is forwarded'));
   });
 
   it('is in sight on the page, below the warnings', async () => {

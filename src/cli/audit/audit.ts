@@ -31,6 +31,8 @@ import { findSubstitutes } from '../../deployment/input/substitutes.js';
 import { provideReleases } from '../../deployment/input/provide-releases.js';
 import { checkOwnHaproxy } from '../../deployment/sources/check-own-haproxy.js';
 import type { ImportedStack } from '../../deployment/sources/import-stack.js';
+import { isDeepStrictEqual } from 'node:util';
+import type { Packages } from '../../core/packages.js';
 
 /** @throws UsageError for bad input; all later errors end with the page as far as it is known. */
 export async function auditCommand(url: string | undefined, given: AuditCommandOptions): Promise<CommandResult> {
@@ -41,19 +43,21 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
   const { source, stack, execution } = request;
   const { rtoMs, rpoMs } = kept;
   const usesEngine = options.static !== true && execution.queue === undefined;
+  // The table comes before any download, so each release first counts as available.
+  const exact: { twin?: Stack } = {};
   const substitute = async (twin: Stack): Promise<Substitutes> =>
-    (kept.substitutes ??= await findSubstitutes(
-      twin,
-      stack,
-      usesEngine ? (packages) => provideReleases(packages, log) : undefined,
-    ));
-  const input = await readInput(
-    { dsn: options.dsn, answersFile: options.answersFile, substitute, ...source, ...stack },
-    (files) => printFileList(files, options.verbose),
-  );
-  if (input.imported) await checkProxyFiles(input.imported, input.stack, usesEngine);
+    kept.substitutes ?? findSubstitutes((exact.twin = twin), stack);
+  const reading = { dsn: options.dsn, answersFile: options.answersFile, substitute, ...source, ...stack };
+  let input = await readInput(reading, (files) => printFileList(files, options.verbose));
   const shown = { ...input.stack, file: (options.paths && namePaths(options.paths)) ?? input.stackFile?.path };
   log(summarizeConfig({ stack: shown }, await tabulateCluster(input), await resolveStack(input.stack)));
+  if (exact.twin) {
+    const hoped = await findSubstitutes(exact.twin, stack);
+    const provide = (packages: Packages): Promise<void> => provideReleases(packages, log);
+    kept.substitutes = usesEngine ? await findSubstitutes(exact.twin, stack, provide) : hoped;
+    if (!isDeepStrictEqual(kept.substitutes, hoped)) input = await readInput(reading);
+  }
+  if (input.imported) await checkProxyFiles(input.imported, input.stack, usesEngine);
   const fitted = usesEngine ? await fittedToEngine(input) : input;
   const names = listUntestedParts(fitted).map(({ name }) => name);
   if (options.resume === undefined) kept.accepted = await readAcceptances(options, names);
@@ -85,7 +89,7 @@ async function checkProxyFiles(imported: ImportedStack, twin: Stack, mayBuild: b
     log(why);
     imported.stack.changes = [
       ...(imported.stack.changes ?? []),
-      { at: 'not known', was: file, why: `assumed: HAProxy starts with it; ${why}`, kind: 'premise' },
+      { at: 'not known', was: file, why: `assumed: HAProxy starts with it; ${why}`, kind: 'default' },
     ];
   }
 }

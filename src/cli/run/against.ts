@@ -49,7 +49,7 @@ export async function runAgainst(
   await removeSummary(out);
   requireConfig(stack.config);
   const base = await findBase(against, stack.config);
-  const check = checkWithPrograms(stack, log);
+  const check = checkWithPrograms(stack, log, log);
   const now = await prepareSide(() => prepareSelection(selection, request, { ...options, check }));
   const outputs = [out, join(out, 'changes'), junit ?? []].flat();
   const plan = await planChange(base, now, { stack, outputs, maxRegression });

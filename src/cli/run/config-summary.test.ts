@@ -14,7 +14,7 @@ async function summarize(written: object, set?: string[]): Promise<string[]> {
 it('marks the guesses of a stack file, and cuts no list', async () => {
   const scripts = ['pre_promote', 'before_stop', 'on_start', 'on_stop', 'on_role_change'];
   const changes = [
-    { at: 'not known', was: 'versions', why: 'assumed: ours', kind: 'premise' },
+    { at: 'not known', was: 'versions', why: 'assumed: ours', kind: 'default' },
     { at: 'not known', was: 'number of nodes', why: 'assumed: three', kind: 'assumed', guess: 'nodes' },
     { at: 'patroni.yml:1', was: 'scope', why: 'changed', kind: 'stand-in', routine: true },
     ...scripts.map((was, line) => ({ at: `patroni.yml:${line}`, was, why: 'left out: a script', kind: 'left-out' })),

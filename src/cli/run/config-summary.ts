@@ -2,6 +2,7 @@ import { membersAt } from '../../cluster/components/sites.js';
 import {
   ASSUMED_VERSION,
   BIN_DIR_VERSION,
+  HAPROXY_VERSION,
   isHarmless,
   STATED_RELEASE,
   type Change,
@@ -36,6 +37,7 @@ export function summarizeConfig(
     return draw('This run does not consider some of your configuration:', listRow('lines', differences), width);
   const isShown = (one: Change): boolean =>
     one.guess === undefined &&
+    (one.name !== HAPROXY_VERSION || table.filteredHaproxy === undefined) &&
     // The table marks the hosts whose site is not known.
     one.affects !== 'sites' &&
     (!isHarmless(one) || one.kind === 'equivalent' || (one.kind === 'unused' && LINE.test(one.at)));
@@ -80,7 +82,7 @@ function listRow(label: string, differences: readonly Change[]): Row[] {
 
 /** Whether no file of the user has Patroni's dynamic configuration. */
 export function hasDefaultsOfPatroni({ changes = [] }: Scenario['stack']): boolean {
-  return changes.some(({ was, kind }) => was === DYNAMIC_CONFIG && kind === 'premise');
+  return changes.some(({ was, kind }) => was === DYNAMIC_CONFIG && kind === 'default');
 }
 
 function describeSettings(stack: Scenario['stack'], { topology, settings }: ResolvedStack): string {

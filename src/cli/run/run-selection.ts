@@ -15,6 +15,9 @@ export type Selected = Parameters<typeof prepareJobs>[0];
 
 interface SelectionOptions extends Pick<Execution, 'attach' | 'attachTo'>, Pick<JobChoices, 'out' | 'seed'> {
   tag?: string | undefined;
+  defer?: ReadOptions['defer'];
+  /** Gets what the reading of the user's files has to say. */
+  say?: (line: string) => void;
   check?: ReadOptions['check'];
 }
 
@@ -22,10 +25,39 @@ interface SelectionOptions extends Pick<Execution, 'attach' | 'attachTo'>, Pick<
 export async function prepareSelection(
   selection: Selected,
   { stack, target }: Request,
-  { attach, attachTo, out, seed, tag, check }: SelectionOptions,
+  { attach, attachTo, out, seed, tag, check, defer, say = log }: SelectionOptions,
 ): Promise<{ choices: JobChoices; jobs: FileJob[] }> {
-  const choices = { ...(await readChoices(stack, selection.selected[0], { log, attach, attachTo, check })), out, seed };
+  const choices = {
+    ...(await readChoices(stack, selection.selected[0], { log: say, attach, attachTo, check, defer })),
+    out,
+    seed,
+  };
   return { choices, jobs: await prepareApplying(selection, { ...choices, awaitsCluster: target !== undefined }, tag) };
+}
+
+/**
+ * As `prepareSelection`, but `show` gets the jobs before a release is fetched or an image is built. If that was needed,
+ * the files are read again, since a release that cannot be had changes the test cluster.
+ */
+export async function prepareAndShow(
+  selection: Selected,
+  request: Request,
+  options: SelectionOptions,
+  show: (jobs: readonly FileJob[]) => Promise<void>,
+): ReturnType<typeof prepareSelection> {
+  const said = new Set<string>();
+  const say = (line: string): void => {
+    if (!said.has(line)) log(line);
+    said.add(line);
+  };
+  const work = { isDeferred: false };
+  const first = await prepareSelection(selection, request, {
+    ...options,
+    say,
+    defer: () => void (work.isDeferred = true),
+  });
+  await show(first.jobs);
+  return work.isDeferred ? prepareSelection(selection, request, { ...options, say }) : first;
 }
 
 /** Takes the failures that do not apply to the user's cluster out of the acceptance test, and says why. */

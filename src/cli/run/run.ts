@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readHistory } from '../../history/read.js';
 import type { Execution } from '../../commands/request/parts.js';
-import { prepareApplying, prepareSelection, runOnMachine, type Selected } from './run-selection.js';
+import { prepareApplying, prepareAndShow, runOnMachine, type Selected } from './run-selection.js';
 import { withExecutor } from '../../commands/campaign/executor.js';
 import { asChaosError, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
@@ -101,10 +101,11 @@ async function runSelected(
   options: RunCommandOptions,
   done: Done[],
 ): Promise<void> {
-  const { choices, jobs: checked } = await prepareSelection(selection, request, options);
   const beforeRun = { chosenRoutes: options.routes, isBrief: true };
   // Before the engine is prepared, which can take minutes. A running cluster's files are read only later.
-  if (!request.target) await logWhatFilesSay(checked, beforeRun);
+  const { choices, jobs: checked } = await prepareAndShow(selection, request, options, async (jobs) => {
+    if (!request.target) await logWhatFilesSay(jobs, beforeRun);
+  });
   const overview = { junit: options.junit, indexIn: checked.length > 1 ? options.out : undefined };
   // Written now and after every run: an unwritable file is noticed at once, and no result is lost.
   await writeOverview(done, overview);

@@ -73,6 +73,7 @@ export async function validateCommand({
   const choices = await readChoices(options, files[0], {
     log: printMessage,
     check: checkWithPrograms(options, (note) => lines.push(`warning: ${note}`)),
+    defer: () => undefined,
   });
   if (files.length === 0 && !choices.userStack)
     throw new UsageError('expected a scenario, a file or --config, got nothing', { code: 'NOTHING_TO_RUN' });
@@ -97,12 +98,19 @@ export async function validateCommand({
   return { exitCode, stdout: `${lines.join('\n')}\n` };
 }
 
-/** Has the real programs check the user's files and those of the twin. `warn` gets what they could not check. */
-export function checkWithPrograms(options: StackOptions, warn: (note: string) => void): ReadOptions['check'] {
+/**
+ * Has the real programs check the user's files and those of the twin. `warn` gets what they could not check. A missing
+ * image is built only with `logBuild`.
+ */
+export function checkWithPrograms(
+  options: StackOptions,
+  warn: (note: string) => void,
+  logBuild?: (line: string) => void,
+): ReadOptions['check'] {
   return async (imported, stack) => {
     const { checkProxies } = await import('../../deployment/sources/check-proxies.js');
     const { chooseReleases } = await import('../../deployment/sources/check-own-haproxy.js');
-    for (const note of await checkProxies(imported, chooseReleases(stack, options), printMessage)) warn(note);
+    for (const note of await checkProxies(imported, chooseReleases(stack, options), logBuild)) warn(note);
   };
 }
 
@@ -129,8 +137,8 @@ async function validateFile(name: string, path: string, choices: Choices, summar
     warnings.push(`${name}: warning: your files have no bootstrap.dcs, so Patroni's defaults are used`);
   if (scenario && choices.userStack)
     summaries.add(summarizeConfig(scenario, scenario.filesSay?.cluster, await resolveStack(stack)));
-  // The catalogue's own releases are known to exist.
-  const asksForReleases = path === name || choices.versions !== undefined;
+  // The catalogue's own releases are known to exist, and those for the user's files are left to the run.
+  const asksForReleases = !choices.userOptions?.config && (path === name || choices.versions !== undefined);
   const foregone = scenario && (await describeDecided(scenario, path, choices));
   return [...warnings, ...(await checkCluster(name, stack, asksForReleases)), foregone ?? `${name}: ok, ${title}`];
 }
@@ -138,7 +146,11 @@ async function validateFile(name: string, path: string, choices: Choices, summar
 async function validateConfig(choices: Choices): Promise<string[]> {
   const [name = '', { stack, filesSay }] = [choices.stack, await loadAlone(choices)];
   const summary = summarizeConfig({ ...choices, stack }, filesSay?.cluster, await resolveStack(stack));
-  const lines = [summary, ...(await checkCluster(name, stack, true)), `${name}: ok, a test cluster can be made of it`];
+  const lines = [
+    summary,
+    ...(await checkCluster(name, stack, !choices.userOptions?.config)),
+    `${name}: ok, a test cluster can be made of it`,
+  ];
   if ((choices.userOptions?.rtoMs ?? choices.userOptions?.rpoMs) === undefined) return lines;
   // A limit is about some failure. Without a scenario, that is the one which every guide begins with.
   const path = await findScenario('leader-kill');

@@ -22,6 +22,9 @@ export const WATCHDOG_OPTION = '--watchdog present|absent';
 export const NODES_OPTION = '--nodes N';
 export const SITE_OPTION = '--site NAME=HOSTS';
 export const ENTRY_OPTION = '--entry haproxy|pgbouncer';
+export const UNIT_OPTION = '--patroni patroni.service';
+/** The name by which a user says that a supervisor restarts Patroni at once. */
+export const RESTART = 'patroni-restart';
 /** Stands in place of an option where the block `cluster` of the answers settles a doubt. */
 export const CLUSTER_OPTION = 'cluster:';
 /** Stands in place of an option where neither an answer nor the reading of a cluster settles a doubt. */

@@ -96,6 +96,8 @@ export interface HostFacts extends Notes {
   vipManager: Launch[];
   /** The voting members, as the DCS itself lists them. */
   dcsMembers: Endpoint[] | undefined;
+  /** Set for pods whose DCS is Kubernetes: the Services that follow the leader and the replicas, if any does. */
+  services?: Partial<Record<'write' | 'read', { name: string; port: number }>> | undefined;
   dcsAgents?: DcsAgent[];
   /** The settings of Consul's autopilot, if it has told them. */
   autopilot?: unknown;

@@ -51,7 +51,7 @@ export class Findings {
     return { at, exact: `${path}:${line}:${column}`, ...(file.renderedBy && { isRendered: true }) };
   }
 
-  /** Notes what no source tells. Only a `premise` lets the objectives be decided. */
+  /** Notes what no source tells. Only a harmless kind lets the objectives be decided. */
   assume(was: string, what: string, typed: Omit<Reason, 'why'>): void {
     this.changes.push({ at: 'not known', was, why: `assumed: ${what}`, ...typed });
   }

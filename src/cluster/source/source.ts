@@ -6,7 +6,7 @@ import type { Running } from '../components/known-bugs/bug.js';
 import type { RunningCluster } from '../components/patroni/discover.js';
 import type { Container } from './container.js';
 import type { EnvEntry } from './env-file.js';
-import type { HostFacts } from './host-facts.js';
+import type { HostFacts, UnitFacts } from './host-facts.js';
 import type { SourceLine } from './origin.js';
 import type { StatedCluster } from './stated-cluster.js';
 
@@ -107,6 +107,8 @@ export interface Source {
   /** The program that the applications connect to, as the user has stated it. */
   entry?: 'haproxy' | 'pgbouncer' | undefined;
   stated?: StatedCluster | undefined;
+  /** Set only to try it, where no node has a unit. */
+  likelyUnit?: UnitFacts | undefined;
   /** The programs that have a file, and that the answers leave out. */
   unstated?: readonly string[] | undefined;
   /** The voting members of Consul or ZooKeeper, which have no launches. */

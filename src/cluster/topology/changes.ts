@@ -9,7 +9,8 @@ export const HARMLESS_KINDS = {
   monitoring: 'It only logs or counts.',
   sizing: "It sizes a program for its machine. The twin's load is small.",
   data: 'It is about your data, which the twin does not have.',
-  premise: 'No file shows it, and it holds in any cluster that runs on these files today.',
+  default: "No file says otherwise, so the program's default holds, or the file that you gave.",
+  guess: 'The files leave it open. The rules try its likely values, and ask if one of those turns the verdict.',
 } as const;
 
 /** `unread`: configuration that may overrule what was read, so that no objective fails on what it affects. */
@@ -52,7 +53,16 @@ export const HOST_GUESSES = [
   'keepalived',
   'vip-manager',
 ] as const;
-const GUESSES = [...HOST_GUESSES, 'addresses', 'edges', 'entry', 'route'] as const;
+const GUESSES = [
+  ...HOST_GUESSES,
+  'addresses',
+  'edges',
+  'entry',
+  'route',
+  'restart',
+  'patroni-release',
+  'etcd-release',
+] as const;
 
 /** What `patroni-chaos import` changed or left out: reports list it, so that a reader knows how the stack differs. */
 export const changesSchema = z
@@ -69,7 +79,7 @@ export const changesSchema = z
         .array(z.enum(CONFIGURATIONS))
         .optional()
         .describe('Of an unread part: the only configurations that it can change; by default all that it affects.'),
-      guess: z.enum(GUESSES).optional().describe('It is a guess about this part of the table of the cluster.'),
+      guess: z.enum(GUESSES).optional().describe('It is a guess about this part of the cluster.'),
       onlyAdds: z.boolean().optional().describe('Of an unread part: it overrules no setting that the files have.'),
       isAfterRewind: z.boolean().optional().describe('Patroni uses it only for a node that pg_rewind cannot repair.'),
       changesSettings: z.boolean().optional().describe('It visibly changes a setting, so --accept is not advised.'),
@@ -99,11 +109,12 @@ export const STATED_RELEASE = 'your release';
 
 /** The name of the change that says which version of PostgreSQL the user's `bin_dir` names. */
 export const BIN_DIR_VERSION = 'version-in-bin-dir';
-/** The names of the assumptions about one program's version, where the other's is known. */
+export const HAPROXY_VERSION = 'haproxy-version';
+/** The names of the assumptions about a program's version. */
 export const ASSUMED_VERSION = { patroni: 'patroni-version', postgresql: 'postgresql-version' } as const;
 
 /** Reports list these harmless kinds, since each may surprise the user. They only count the others. */
-const LISTED_KINDS: readonly Change['kind'][] = ['ignored', 'unused', 'premise'];
+const LISTED_KINDS: readonly Change['kind'][] = ['ignored', 'unused', 'default', 'guess'];
 
 export function isHarmless({ kind }: Change): boolean {
   return kind in HARMLESS_KINDS;

@@ -38,6 +38,10 @@ export const clusterTableSchema = z.strictObject({
     .string()
     .optional()
     .describe("HAProxy's release is taken to be one that freezes no connections. This says how to test another."),
+  filteredHaproxy: z
+    .string()
+    .optional()
+    .describe('Your release of HAProxy, of which it is not known whether it freezes, and what runs in its place.'),
 });
 
 export type ClusterTable = z.infer<typeof clusterTableSchema>;
@@ -57,6 +61,7 @@ export function listTableRows({
   writes,
   reads,
   assumedHaproxy,
+  filteredHaproxy,
 }: ClusterTable): [string, string][] {
   const mark = (text: string, guessed: boolean | undefined): string => (guessed ? `${text}?` : text);
   const hasSites = hosts.some(({ site }) => site !== undefined);
@@ -80,5 +85,6 @@ export function listTableRows({
     ['writes', formatRoute(writes)],
     ['reads', formatRoute(reads)],
     ...(assumedHaproxy === undefined ? [] : [ASSUMED_HAPROXY]),
+    ...(filteredHaproxy === undefined ? [] : [['release', filteredHaproxy] as [string, string]]),
   ];
 }

@@ -25,7 +25,7 @@ export interface RecordedSide {
 }
 
 /** With these kinds of difference, the test cluster has a line's effect all the same. */
-const OF_KEPT: readonly Change['kind'][] = ['stand-in', 'equivalent', 'premise', 'assumed', 'added'];
+const OF_KEPT: readonly Change['kind'][] = ['stand-in', 'equivalent', 'default', 'guess', 'assumed', 'added'];
 
 /** Returns the changed lines and the risks that only one side has. */
 export function findChangeDelta(

@@ -17,7 +17,7 @@ import type { Input } from '../../deployment/input/input.js';
 import { requireConfig } from './require-config.js';
 import { hideInSet } from '../../scenario/file/mask.js';
 
-interface ResolveOptions extends Pick<ReadOptions, 'check' | 'lookahead' | 'answersIn'> {
+interface ResolveOptions extends Pick<ReadOptions, 'check' | 'lookahead' | 'answersIn' | 'defer'> {
   log?: ((line: string) => void) | undefined;
   /** The run takes the stack of `up`, which always has one address for applications. */
   attach?: boolean | undefined;
@@ -119,7 +119,7 @@ async function consultRules(scenario: Scenario, own: Input | undefined, userOpti
 async function readStack(
   paths: readonly string[],
   chosen: Choices,
-  { log = () => undefined, check, lookahead, answersIn }: ResolveOptions,
+  { log = () => undefined, check, lookahead, answersIn, defer }: ResolveOptions,
 ): Promise<Input & { isImported: boolean }> {
   requireConfig(paths);
   const [path = ''] = paths;
@@ -135,7 +135,7 @@ async function readStack(
   const { readConfig } = await import('../../deployment/input/read-config.js');
   const { provideReleases } = await import('../../deployment/input/provide-releases.js');
   const provide: Provide = (packages) => provideReleases(packages, log);
-  const options = { chosen, provide, log, check, lookahead, answersIn };
+  const options = { chosen, provide, log, check, lookahead, answersIn, defer };
   return { ...(await readConfig(paths, options, asStackFile)), isImported: true };
 }
 

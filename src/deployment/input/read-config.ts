@@ -23,6 +23,8 @@ export interface ReadOptions {
   chosen: Chosen;
   provide: Provide;
   log: (line: string) => void;
+  /** If it is set, nothing is fetched or built, and this is called instead. Each release then counts as available. */
+  defer?: (() => void) | undefined;
   /** Checks the import, and may refuse it. By default, HAProxy checks the user's files. */
   check?: ((imported: ImportedStack, stack: Stack) => Promise<void>) | undefined;
   /** Reads on behind a refusal, only to learn the next questions. */
@@ -34,13 +36,16 @@ export interface ReadOptions {
 /** Imports a cluster, with the nearest releases where its own cannot be had. @throws as importStack and parseImported */
 export async function importCluster(
   sources: Sources,
-  { chosen, provide, lookahead }: Omit<ReadOptions, 'log'>,
+  { chosen, provide, lookahead, defer }: Omit<ReadOptions, 'log'>,
 ): Promise<{ imported: ImportedStack; stack: Stack }> {
   const exact = await importStack({ ...sources, packages: chosen });
   const stack = await parseImported(exact, sources);
   // A refusal must not wait for a download.
   if (lookahead) return { imported: exact, stack };
-  const imported = await applySubstitutes(exact, await findSubstitutes(stack, chosen, provide));
+  const imported = await applySubstitutes(
+    exact,
+    await findSubstitutes(stack, chosen, defer ? () => Promise.resolve(defer()) : provide),
+  );
   return { imported, stack: imported === exact ? stack : await parseImported(imported, sources) };
 }
 
@@ -68,9 +73,11 @@ export async function readConfig(
     throw (await refuseDrafts(error, read, given.answersFile)) ?? addSteps(error, given);
   });
   if (options.check) await options.check(imported, stack);
-  else if (!lookahead)
-    for (const { why } of await checkOwnHaproxy(imported, chooseReleases(stack, options.chosen), options.log))
-      options.log(why);
+  else if (!lookahead) {
+    const { defer, log } = options;
+    const unchecked = await checkOwnHaproxy(imported, chooseReleases(stack, options.chosen), defer ? undefined : log);
+    for (const { why } of unchecked) (defer ?? log)(why);
+  }
   const places = listPlaces(imported, stack);
   return {
     stack: { ...stack, file: namePaths(paths), places },

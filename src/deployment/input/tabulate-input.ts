@@ -6,6 +6,7 @@ import { tabulate, tabulateImport } from '../sources/table/tabulate.js';
 import { describeAddedFilter, findFilteredPort } from './added-filter.js';
 import { ANSWERS_FILE } from './answers.js';
 import { findDeployment, type Input } from './input.js';
+import { findOrigin, HAPROXY_IN, isSuite } from '../../core/packages.js';
 
 /** Returns the table of the user's cluster. */
 export async function tabulateCluster(input: Input): Promise<ClusterTable> {
@@ -15,6 +16,13 @@ export async function tabulateCluster(input: Input): Promise<ClusterTable> {
 /** Adds the guess about HAProxy's release, where the twin makes one. */
 export function addAssumedRelease(table: ClusterTable, input: Input): ClusterTable {
   if (!findFilteredPort(input)) return table;
+  const { running, stack } = input;
+  if (running?.haproxy !== undefined) {
+    const origin = findOrigin(stack, 'haproxy');
+    const inTwin = isSuite(origin) ? HAPROXY_IN[origin] : origin;
+    const filteredHaproxy = `HAProxy ${running.haproxy}, tested as ${inTwin} with a filter against frozen connections`;
+    return { ...table, filteredHaproxy };
+  }
   const step = input.imported
     ? `add \`--running haproxy: X.Y.Z\` to ${input.answersFile ?? ANSWERS_FILE}`
     : 'import your files with `--running haproxy=X.Y.Z`';

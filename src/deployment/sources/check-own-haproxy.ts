@@ -147,8 +147,7 @@ async function askHaproxy(
   if (/cannot connect|failed to connect/i.test(stderr)) return fail('no Docker engine answers');
   if (!/no such image|image not known/i.test(stderr))
     return fail(firstLine(stderr.replace(/^docker: /, '')) || 'it ended without an answer');
-  if (!logBuild)
-    return fail('its image is not built; `patroni-chaos validate --config` builds it, and checks the file');
+  if (!logBuild) return fail('its image is not built; a run builds it, and checks the file');
   return askHaproxy(script, suite, undefined, await buildImage(suite, logBuild));
 }
 

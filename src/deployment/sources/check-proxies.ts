@@ -10,22 +10,26 @@ import { findInstances } from '../programs/haproxy/load.js';
 import { checkHaproxy } from './check-haproxy.js';
 import type { ImportedStack } from './import-stack.js';
 import { checkOwnHaproxy } from './check-own-haproxy.js';
+import { DEFAULT_SUITE } from '../../core/packages.js';
+import { findImages } from '../../infra/images/images.js';
 
 /**
  * Has HAProxy check the user's own files of an import, and then those of the twin. Returns what it could not check.
+ * A missing image is built only with `logBuild`.
  * @throws as checkOwnHaproxy, checkHaproxy and stackImages
  */
 export async function checkProxies(
   imported: ImportedStack,
   stack: WrittenPackages,
-  log: (line: string) => void,
+  logBuild?: (line: string) => void,
 ): Promise<string[]> {
-  const unchecked = await checkOwnHaproxy(imported, stack, log);
+  const unchecked = await checkOwnHaproxy(imported, stack, logBuild);
   const notes = unchecked.map(({ why }) => why);
   const proxies = findInstances(imported.deployment.haproxy).flatMap(({ config }) => config.placed ?? []);
   // The twin's other programs play no part in this check, and their images take minutes to build.
   const all = packagesOf(stack);
-  const packages = all && packagesOf({ suite: suiteOfImage(all, 'haproxy') });
+  const suite = all ? suiteOfImage(all, 'haproxy') : DEFAULT_SUITE;
+  const packages = packagesOf({ suite });
   for (const [text, proxy] of new Map(proxies.map((one) => [rewriteHaproxy(one).text, one]))) {
     const file = proxy.source.files.map(({ path }) => basename(path)).join(', ');
     const places = rewriteHaproxy(proxy).lineNumbers.map((line) => shortPlace(proxy.source, line));
@@ -37,7 +41,9 @@ export async function checkProxies(
         notes.push(`HAProxy has not checked ${file}, since there is no Docker engine: ${messageOf(error)}`);
       continue;
     }
-    const images = await stackImages(engine, { composeFiles: [], packages }, { targets: ['haproxy'], log });
+    // The note about the user's own file has said that.
+    if (!logBuild && (await findImages(engine, { suite, targets: ['haproxy'] })).missing.length > 0) continue;
+    const images = await stackImages(engine, { composeFiles: [], packages }, { targets: ['haproxy'], log: logBuild });
     await checkHaproxy(engine, images.names.haproxy, text, { file, places });
   }
   return notes;

@@ -1,4 +1,4 @@
-import { DRILL_OPTION } from '../../cluster/source/facts.js';
+import { DRILL_OPTION, RESTART, UNIT_OPTION } from '../../cluster/source/facts.js';
 import { shellQuoted } from '../../core/shell.js';
 import { POSTGRES_CONF } from '../../deployment/sources/folder/postgres-conf.js';
 import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
@@ -12,12 +12,12 @@ import { HBA_OPTION } from '../hba.js';
 import type { Warning } from '../rule.js';
 import { formatAnswer } from '../weigh/next-steps.js';
 import { blamesAccount } from '../weigh/scope.js';
-import type { UntestedPart } from '../weigh/standard.js';
+import type { Untested, UntestedPart } from '../weigh/standard.js';
 import { dropLine, listBlamedLines } from './blamed-lines.js';
 import { describeFileAnswer } from './describe-file-answer.js';
 import { describeFix } from './describe-fix.js';
 import type { Question } from './question.js';
-import { UNIT_OPTION } from '../../deployment/programs/etcd/source.js';
+import { UNIT_OPTION as ETCD_UNIT } from '../../deployment/programs/etcd/source.js';
 
 /** Turns what a run cannot know into a question that a DBA can answer, with the step for each answer. */
 
@@ -63,7 +63,7 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
       text: 'Set it to 1, now and in sysctl.conf. For an IPv6 address, the setting is net.ipv6.ip_nonlocal_bind.',
     },
   }),
-  [UNIT_OPTION]: ({ names, named, at, option }, question) => ({
+  [ETCD_UNIT]: ({ names, named, at, option }, question) => ({
     text: `Does systemd read ${dropLine(at)}? Unlike a shell, it keeps a comment or a variable as part of the value of ${named}.`,
     ifSo: state(option, question) ?? readCluster(option),
     ifNot: accept(names, 'a shell or Compose reads it', question),
@@ -101,7 +101,7 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
  * affect.
  */
 export function askAboutParts(parts: readonly UntestedPart[], question: Question): OpenQuestion[] {
-  const asksForAll = [askAssumed, askUnread, askUndeployed, askAboutDocument, ASSUMPTIONS[UNIT_OPTION]];
+  const asksForAll = [askAssumed, askUnread, askUndeployed, askAboutDocument, ASSUMPTIONS[ETCD_UNIT]];
   const keyOf = (part: UntestedPart): string => {
     const { why, name, option, changesSettings, file } = part;
     if (!asksForAll.includes(chooseAsk(part))) return JSON.stringify([why, name]);
@@ -223,6 +223,17 @@ function readCluster(option: string | undefined): Answer {
 function describeImport(option: string | undefined): string {
   const place = option?.startsWith('--kube') ? option : '--ssh HOSTS';
   return `read the running cluster with \`patroni-chaos import ${place} -o stack.yaml\`, and use \`--config stack.yaml\`.`;
+}
+
+/** Asks for a release, or for what restarts Patroni. `effect` says how the answer turns the verdict. */
+export function askAboutGuess({ option }: Untested, effect: string | undefined, question: Question): OpenQuestion {
+  if (option !== UNIT_OPTION)
+    return { text: `Which release do you run? ${effect}`, ifSo: state(option, question) ?? readCluster(option) };
+  return {
+    text: `Does a supervisor restart a crashed Patroni at once? Your files have no unit of Patroni. ${effect}`,
+    ifSo: accept(RESTART, 'a supervisor restarts it at once', question),
+    ifNot: { text: 'Put the unit beside your other files. `systemctl cat patroni > patroni.service` writes it.' },
+  };
 }
 
 export function askForDynamicConfig(question: Question): OpenQuestion {

@@ -11,7 +11,7 @@ import { mayCause } from '../weigh/may-cause.js';
 import { formatAnswer } from '../weigh/next-steps.js';
 import type { Untested } from '../weigh/standard.js';
 import { leavesOpen } from '../weigh/untested.js';
-import { askAboutAssumption, askAboutLockOut, askAboutParts, askForDynamicConfig } from './ask.js';
+import { askAboutAssumption, askAboutGuess, askAboutLockOut, askAboutParts, askForDynamicConfig } from './ask.js';
 import { listBlamedLines } from './blamed-lines.js';
 import { describeFix } from './describe-fix.js';
 import { askAboutGuesses } from './list-guesses.js';
@@ -20,13 +20,15 @@ import { findRuledOut } from './list-warnings.js';
 import type { Question } from './question.js';
 import { unfencedLeader } from '../kinds/unfenced-leader.js';
 import { NO_DEVICE } from '../kinds/units.js';
+import { isOfTable } from '../weigh/few-values.js';
 
 /** Returns what the twin leaves out or assumes, as far as it can change the answer to the question. */
 export function listFileDoubts(question: Question): FileDoubt[] {
   const { untested = [] } = question.standard;
   const outlastsFiles = ({ kind }: Untested): boolean => kind !== 'assumed' && kind !== 'unread';
   if (question.input.awaitsFiles) return listOfParts(untested.filter(outlastsFiles), question);
-  const isAsked = ({ isGuess }: Untested): boolean => !!isGuess && !!question.input.imported;
+  const isAsked = ({ isGuess, option }: Untested): boolean =>
+    !!isGuess && isOfTable(option) && !!question.input.imported;
   const guesses = untested.filter((one) => isAsked(one) && one.parts);
   return [
     ...askAboutGuesses(listOfParts(guesses, question), question),
@@ -52,9 +54,9 @@ const USED_IN: Readonly<Partial<Record<ClusterPart, readonly Situation[]>>> = {
 };
 
 function isUsed({ part, option }: Untested, { failure, scenario }: Question): boolean {
-  // The twin has only our proposal for an open edge, and each run uses all of its edges.
-  if (option === CLUSTER_OPTION) return true;
   if (part === 'reads') return scenario.expect.readOutage !== 'any' || scenario.expect.staleReads !== undefined;
+  // The twin has only our proposal for an open edge, and each run uses it.
+  if (option === CLUSTER_OPTION) return true;
   return USED_IN[part]?.some((situation) => failure.situations.includes(situation)) ?? true;
 }
 
@@ -70,7 +72,9 @@ function listOfParts(all: readonly Untested[], question: Question): FileDoubt[] 
       ({ option, objective }) => option === untested.option && affects.includes(objective),
     );
     const reason = [untested.reason, alternatives?.text].filter(Boolean).join(' ');
-    const questions = parts ? askAboutParts(parts, question) : [askForDynamicConfig(question)];
+    const questions = parts
+      ? askAboutParts(parts, question)
+      : [untested.isGuess ? askAboutGuess(untested, alternatives?.text, question) : askForDynamicConfig(question)];
     const step = describeAnswer(untested, question);
     const isFallback = failure.situations.includes('leader-gone') && parts?.every(({ isAfterRewind }) => isAfterRewind);
     return [{ reason, step, questions, affects, ...(isFallback && { unlessRewound: true }), mayCause: causes }];

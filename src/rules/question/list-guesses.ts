@@ -10,6 +10,7 @@ import type { Question } from './question.js';
 import type { ClusterTable } from '../../cluster/topology/cluster-table.js';
 import type { OpenEdge } from '../../deployment/graph.js';
 import { HBA } from '../../deployment/proxy-logins.js';
+import { isOfTable } from '../weigh/few-values.js';
 
 /**
  * Returns one question for all guesses that can turn the verdict. `doubts` are those of the guesses that are differences
@@ -17,7 +18,9 @@ import { HBA } from '../../deployment/proxy-logins.js';
  */
 export function askAboutGuesses(doubts: readonly FileDoubt[], question: Question): FileDoubt[] {
   const { standard, asked, input, warnings, failure } = question;
-  const all = (standard.alternatives ?? []).filter(({ subject, objective }) => subject && asked.includes(objective));
+  const all = (standard.alternatives ?? []).filter(
+    ({ subject, option, objective }) => subject && isOfTable(option) && asked.includes(objective),
+  );
   const turning = all.filter(({ text }) => text !== undefined);
   const longer = failure.situations.includes('leader-gone') ? all.filter(({ longer: one }) => one !== undefined) : [];
   if (!input.imported || doubts.length + turning.length + longer.length === 0) return [...doubts];

@@ -13,6 +13,7 @@ import { listPartLines } from './ask.js';
 import { listBlamedLines } from './blamed-lines.js';
 import { findRisk } from './list-risks.js';
 import type { Question } from './question.js';
+import { findFilteredPort } from '../../deployment/input/added-filter.js';
 
 const ON_DEFAULTS: FileRemark = {
   text: "Your own timers and replication mode. Your files have no bootstrap.dcs, so Patroni's defaults were used.",
@@ -20,6 +21,11 @@ const ON_DEFAULTS: FileRemark = {
 
 const OWN_COPY: FileRemark = {
   text: 'Your own method of copying a node, which runs if pg_rewind fails.',
+  isOfPass: true,
+};
+
+const FROZEN: FileRemark = {
+  text: 'Frozen connections of HAProxy 2.8 to 3.1, which a filter prevents in the test cluster.',
   isOfPass: true,
 };
 
@@ -37,7 +43,9 @@ export function listUntested(question: Question): FileRemark[] {
   const copiers = listOpenParts(input).filter(({ isAfterRewind }) => isAfterRewind);
   const hasCopier = copiers.length > 0 && question.failure.situations.includes('leader-gone');
   const ofCopiers = hasCopier ? [{ ...OWN_COPY, at: listPartLines(copiers) }] : [];
-  return [...(lacksDynamicConfig(input) ? [ON_DEFAULTS] : []), ...weaknesses, ...ofRoutes, ...ofCopiers];
+  const marksDown = question.failure.situations.some((one) => one === 'leader-gone' || one === 'handover');
+  const ofFilter = marksDown && findFilteredPort(input) ? [FROZEN] : [];
+  return [...ofFilter, ...(lacksDynamicConfig(input) ? [ON_DEFAULTS] : []), ...weaknesses, ...ofRoutes, ...ofCopiers];
 }
 
 function findWeakness(warning: Warning, question: Question): FileRemark | undefined {

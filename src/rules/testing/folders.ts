@@ -64,10 +64,12 @@ export const KEEPALIVED = `vrrp_script proxy {\n  script "killall -0 haproxy"\n}
 export async function prepare(files: Tree, { scenario = 'leader-kill', rtoMs = 45_000, set = [] as string[] } = {}) {
   const choices = await resolveChoices({ config: [writeTree(files)], rtoMs, set }, { check: () => Promise.resolve() });
   const loaded = await loadToRun(await findScenario(scenario), choices);
-  const { cluster, doubts = [], warnings = [] } = loaded.filesSay ?? {};
+  const { cluster, doubts = [], warnings = [], untested = [] } = loaded.filesSay ?? {};
   if (!cluster) throw new Error('the scenario has no table');
   return {
     stack: loaded.stack,
+    table: cluster,
+    untested,
     doubts,
     warnings,
     verdict: findForegone(loaded)?.verdict ?? 'open',

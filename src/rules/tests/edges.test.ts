@@ -10,6 +10,12 @@ import {
   THREE_MEMBERS,
   type Tree,
 } from '../testing/folders.js';
+import { listTableRows } from '../../cluster/topology/cluster-table.js';
+import { readHosts } from '../../deployment/sources/hosts/read-hosts.js';
+import { importWithDefaults } from '../../deployment/sources/import-stack.js';
+import { tabulateImport } from '../../deployment/sources/table/tabulate.js';
+import { sampleHosts } from '../testing/hosts.js';
+import { replace } from '../testing/sample.js';
 
 const named = (hostOf: (number: number) => string): Tree =>
   Object.fromEntries(
@@ -167,4 +173,59 @@ it('asks once about several lines, and not about a key that no Patroni reads', a
   const files = edit(nodes('host: 192.0.2.21:2379'), '  data_dir', '  admin: true\n  data_dir');
   const { questions } = await prepare({ ...files, 'etcd.conf': variables });
   expect(questions.map(({ text }) => text)).toEqual([expect.stringContaining('systemd')]);
+});
+
+it('offers to measure without an HAProxy that balances poolers on other hosts', async () => {
+  const tier = 'listen writes\n  mode tcp\n  bind *:5000\n  option tcp-check\n  server pool1 192.0.2.31:6432 check\n';
+  const files = { ...nodes(THREE_MEMBERS), 'haproxy.cfg': tier };
+  const [question] = (await prepare(files)).questions;
+  expect(question?.ifSo?.line).toBe('haproxy: measure without it');
+  expect((await prepare(answer(files, question?.ifSo?.line ?? ''))).verdict).toBe('open');
+});
+
+it('lists the nodes of a folder beside a project in its subfolder', async () => {
+  const project = 'services:\n  pg:\n    image: patroni\n    command: patroni /etc/patroni.yml\n';
+  await expect(prepare({ ...PROXIED, 'old/compose.yaml': project })).rejects.toMatchObject({
+    code: 'TWO_CLUSTERS',
+    hint: expect.stringMatching(/--config \S+db1\.yml .*haproxy\.cfg\n +--config \S+old$/) as string,
+  });
+});
+
+describe('a guess that is no part of the table', () => {
+  const STRICT = edit(PROXIED, 'failsafe_mode: true', 'synchronous_mode: true, synchronous_mode_strict: true');
+
+  it('about the restart of Patroni is asked only where Patroni dies', async () => {
+    const { questions } = await prepare(PROXIED, { scenario: 'patroni-kill' });
+    const lines = questions.map(({ ifSo }) => ifSo?.line ?? '');
+    expect(lines).toEqual([expect.stringMatching(/^patroni-restart: /)]);
+    expect((await prepare(answer(PROXIED, lines.join()), { scenario: 'patroni-kill' })).verdict).toBe('open');
+    expect((await prepare(PROXIED)).verdict).toBe('open');
+  });
+
+  it("about Patroni's release is asked only for a limit that one release misses", async () => {
+    const ask = async (files: Tree, rtoMs: number): Promise<unknown[]> =>
+      (await prepare(files, { rtoMs })).questions.map(({ ifSo }) => ifSo?.line);
+    expect(await ask(STRICT, 50_000)).toEqual(['--running patroni: VERSION']);
+    expect(await ask(answer(STRICT, '--running patroni: 4.0.7\n'), 50_000)).toEqual([]);
+    expect(await ask(STRICT, 90_000)).toEqual([]);
+  });
+
+  it("about HAProxy's release yields to the one that the user states", async () => {
+    const { table, untested } = await prepare(answer(PROXIED, '--running haproxy: 2.9.15\n'));
+    expect([table.assumedHaproxy, table.filteredHaproxy]).toEqual([undefined, expect.stringMatching(/2\.9\.15.*3\.0/)]);
+    expect(untested.map(({ text }) => text)).toContainEqual(expect.stringContaining('Frozen'));
+  });
+});
+
+it('shows the Services and the DCS of pods, and asks for no file of HAProxy or etcd', async () => {
+  const change = replace(/^etcd3:\n(?: .*\n)+/gm, 'kubernetes: {}\n');
+  const facts = await readHosts((await sampleHosts({ change, programs: (usual) => usual.slice(0, 2) })).hosts, {});
+  const services = { write: { name: 'orders', port: 5432 }, read: { name: 'orders-repl', port: 5432 } };
+  const imported = await importWithDefaults({ hosts: { ...facts, services } });
+  expect(listTableRows(tabulateImport(imported)).slice(3)).toEqual([
+    ['DCS', 'Kubernetes'],
+    ['writes', 'Service orders :5432 → leader'],
+    ['reads', 'Service orders-repl :5432 → replicas'],
+  ]);
+  expect(imported.stack.changes?.filter(({ option = '' }) => /haproxy|etcd/.test(option))).toEqual([]);
 });

@@ -6,8 +6,9 @@ import { describeStep } from './next-steps.js';
 
 const NO_PLACE = 'not known';
 
-export function isAssumption({ kind }: Change): boolean {
-  return kind === 'assumed' || kind === 'premise';
+/** A stand-in without a line is one for credentials that no file has. */
+export function isAssumption({ kind, at }: Change): boolean {
+  return kind === 'assumed' || kind === 'default' || kind === 'guess' || (kind === 'stand-in' && at === NO_PLACE);
 }
 
 /** One line for each thing that the import has assumed, however many lines of the files it is about. */

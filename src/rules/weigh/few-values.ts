@@ -1,6 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
-import { applyFacts, CLUSTER_OPTION, WATCHDOG_OPTION } from '../../cluster/source/facts.js';
+import {
+  applyFacts,
+  CLUSTER_OPTION,
+  ENTRY_OPTION,
+  NODES_OPTION,
+  RESTART,
+  UNIT_OPTION,
+  WATCHDOG_OPTION,
+} from '../../cluster/source/facts.js';
 import { UsageError } from '../../core/errors.js';
 import { importSource } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
@@ -101,13 +109,17 @@ export async function weighUnknowns(
   const alternatives: Alternatives[] = [];
   for (const unknown of UNKNOWNS) {
     const { option, guess } = unknown;
-    const names = guess ? (isGuessed(input, guess) ? OBJECTIVES : []) : listDependent(input, warnings, option);
+    const dependent = listDependent(input, warnings, option);
+    // A doubt may ask for a release already.
+    const isTried = guess && isGuessed(input, guess) && (isOfTable(option) || dependent.length === 0);
+    const names = guess ? (isTried ? OBJECTIVES : []) : dependent;
     const outcomes = names.length > 0 ? await judgeEach(unknown, input, objectives) : [];
     if (outcomes.length === 0 || outcomes.some(({ isOpen }) => isOpen)) continue;
     warnings = warnings.map((warning) => makeCertain(warning, option, outcomes));
     const compare = guess ? compareGuesses : compareOutcomes;
     alternatives.push(...names.flatMap((objective) => compare(objective, unknown, outcomes, listFailures)));
-    if (guess) warnings = warnings.map((warning) => restOnGuess(warning, guess.subject, outcomes, listFailures));
+    if (guess && isOfTable(option))
+      warnings = warnings.map((warning) => restOnGuess(warning, guess.subject, outcomes, listFailures));
   }
   return { warnings, alternatives };
 }
@@ -124,11 +136,21 @@ export function markAgreed(untested: readonly Untested[], alternatives: readonly
       option === part.option && option !== CLUSTER_OPTION && !text ? objective : [],
     ),
   }));
-  const turning = alternatives.filter(({ option, text }) => option === CLUSTER_OPTION && text !== undefined);
-  if (turning.length === 0) return marked;
-  const agreed = OBJECTIVES.filter((name) => turning.every(({ objective }) => objective !== name));
-  const reason = `Guessed: ${formatList(turning.flatMap(({ subject }) => subject ?? []))}.`;
-  return [...marked, { part: 'cluster', kind: 'assumed', isGuess: true, option: CLUSTER_OPTION, agreed, reason }];
+  const turning = alternatives.filter(({ subject, text }) => subject !== undefined && text !== undefined);
+  const guesses = [...Map.groupBy(turning, ({ option }) => option)].flatMap(([option, same]): Untested | [] => {
+    // These two are untested parts anyway.
+    if (option === NODES_OPTION || option === ENTRY_OPTION) return [];
+    const agreed = OBJECTIVES.filter((name) => same.every(({ objective }) => objective !== name));
+    const reason = `Guessed: ${formatList(same.flatMap(({ subject }) => subject ?? []))}.`;
+    const acceptable = option === UNIT_OPTION ? [RESTART] : undefined;
+    return { part: 'cluster', kind: 'assumed', isGuess: true, option, agreed, reason, acceptable };
+  });
+  return [...marked, ...guesses];
+}
+
+/** Whether the block `cluster` of the answers settles the guesses with this option. */
+export function isOfTable(option: string | undefined): boolean {
+  return option === CLUSTER_OPTION || option === NODES_OPTION || option === ENTRY_OPTION;
 }
 
 /** A running cluster takes no answers, and the user may have accepted a guess by its name. */

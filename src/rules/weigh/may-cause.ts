@@ -33,6 +33,8 @@ export function mayCause(
   if (untested.option === NODES_OPTION) return false;
   // The warnings that rest on such a guess name its harms.
   if (untested.option === CLUSTER_OPTION) return false;
+  // The twin has the kindest value of any other guess.
+  if (untested.isGuess && !untested.parts) return false;
   // Without failsafe mode, a leader demotes itself whichever DCS it has lost.
   const isDemoted = failure.situations.includes('dcs-gone') && !run.configuration.patroni.failsafeMode;
   if (part === 'dcs' && kind === 'outage' && isDemoted) return false;

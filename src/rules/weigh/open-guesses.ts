@@ -9,7 +9,7 @@ const DEAD_LEADER: Failure = { situations: ['leader-gone', 'host-lost'], isSurvi
 
 /**
  * Returns the differences for a stack file, which has no source to try a guess's other values with. A guess that can
- * turn the verdict on a dead leader is no premise there, so each run asks about it.
+ * turn the verdict on a dead leader becomes an open assumption there, so each run asks about it.
  */
 export async function listDifferencesToStore(input: Input): Promise<Change[]> {
   const { alternatives } = await weighUnknowns(input, {}, [], () => [DEAD_LEADER]);
@@ -17,7 +17,7 @@ export async function listDifferencesToStore(input: Input): Promise<Change[]> {
     alternatives.some(({ subject, text }) => text !== undefined && subject === guess?.subject) ? guess?.subjects : [],
   );
   return listDifferences(input).map((change) =>
-    change.kind === 'premise' && change.guess && turning.includes(change.guess)
+    change.kind === 'guess' && change.guess && turning.includes(change.guess)
       ? { ...change, kind: 'assumed', affects: 'promotion', name: change.guess }
       : change,
   );

@@ -194,7 +194,7 @@ export function isLeftOut({ kind, option }: UntestedPart): boolean {
 export function findHiddenVariables(input: Input, warning: Warning): Change | undefined {
   if (!dependsOnVariables(warning)) return undefined;
   const isOpen = ({ name = '' }: Change): boolean => !Object.hasOwn(input.accepted ?? {}, name);
-  return listDifferences(input).find((one) => one.kind === 'premise' && one.overrules !== undefined && isOpen(one));
+  return listDifferences(input).find((one) => one.kind === 'default' && one.overrules !== undefined && isOpen(one));
 }
 
 function mayOverrule(part: UntestedPart, warning: Warning, input: Input): boolean {

@@ -22,7 +22,7 @@ const CHANGE: Change = {
   at: 'not known',
   was: 'client route',
   why: "assumed: an HAProxy of patroni-chaos, since some drivers cannot read a list of hosts; your own haproxy.cfg replaces it, and --routes libpq takes libpq's list of all nodes",
-  kind: 'premise',
+  kind: 'default',
   name: ADDED_PROXY,
 };
 

@@ -109,7 +109,7 @@ export function isFilterRemark(remark: unknown): boolean {
 
 /** Those runs have no table of the cluster, so the assumption joins their differences. */
 export function toFilterChange({ text, detail = text, at = [] }: Pick<FileRemark, 'text' | 'detail' | 'at'>): Change {
-  return { at: at[0] ?? 'haproxy.cfg', was: "HAProxy's release", why: detail, kind: 'premise' };
+  return { at: at[0] ?? 'haproxy.cfg', was: "HAProxy's release", why: detail, kind: 'default' };
 }
 
 /** The keys of a step that name nodes. */
@@ -136,10 +136,16 @@ const UNTESTED_IN_0_8 = /^assumed: (it moves at once; the twin has none|the file
 function upgradeChange(stored: unknown): unknown {
   if (!isMapping(stored) || typeof stored['why'] !== 'string') return stored;
   const { replaces = UNTESTED_IN_0_8.test(stored['why']) ? 'way' : undefined, ...change } = stored;
-  if ('kind' in change) return change;
+  if ('kind' in change) return upgradePremise(change);
   const isAssumed = stored['why'].startsWith('assumed: ');
-  if (replaces === undefined) return { ...change, kind: isAssumed ? 'premise' : 'equivalent' };
+  if (replaces === undefined) return { ...change, kind: isAssumed ? 'default' : 'equivalent' };
   return { ...change, kind: isAssumed && replaces === 'way' ? 'assumed' : 'changed', affects: replaces };
+}
+
+/** Up to 0.17, defaults and guesses had one kind. */
+export function upgradePremise<Stored extends object>(change: Stored): Stored {
+  if (valueAt(change, ['kind']) !== 'premise') return change;
+  return { ...change, kind: valueAt(change, ['guess']) === undefined ? 'default' : 'guess' };
 }
 
 const CLOSED_LOOPBACK = new RegExp(`(?<start>\\bhost=127\\.0\\.0\\.1(?:,\\S+)? port=)${CLOSED_PORT}\\b`, 'g');

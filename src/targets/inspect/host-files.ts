@@ -126,6 +126,6 @@ export function pathFor({ directory }: HostProgram, path: string): string {
 export function noteChanged(files: readonly HostFile[], program: string, startedAtMs: number, notes: Notes): void {
   for (const { path } of new Set(files.filter(({ modifiedS }) => modifiedS > startedAtMs / 1000 + 1))) {
     const why = `assumed: in force; it changed after ${program} started, and is possibly not in force before a reload`;
-    notes.changes.push({ at: path, was: 'the whole file', why, kind: 'premise' });
+    notes.changes.push({ at: path, was: 'the whole file', why, kind: 'default' });
   }
 }

@@ -26,7 +26,7 @@ import { logIn, membersOf, requireAllOf } from '../find/members.js';
 import { clientPodOf, refuseOtherDrill } from './client-pod.js';
 import { surveyPods } from './obstacles.js';
 import { findRoute, nodeWithoutPod } from './route.js';
-import type { Service } from './services.js';
+import type { Routing, Service } from './services.js';
 
 /** What the command line says of a cluster on Kubernetes. */
 export interface NamedPods extends KubeOptions, GivenAccess {
@@ -61,7 +61,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
   await refuseOtherDrill(access, scopesFor(name, await listPods(access)));
   const { scope, patronis, pods } = await patronisOf(access, name);
   const [first] = patronis;
-  const { labels, kind, roleLabels } = dcsOf(first, scope);
+  const { labels, kind } = dcsOf(first, scope);
   await requireRights(access, [`list ${kind}`, `watch ${kind}`]);
   const silent = pods
     .filter((pod) => hasLabels(pod, labels) && !patronis.some(({ host }) => host.pod === pod))
@@ -82,17 +82,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
   const keys = await DCS[DCS_OF_PODS].read(api, { scope }, timeout('answer'));
   const leader = patronis.find(({ host }) => keys.some(({ key, value }) => key === 'leader' && value === host.name));
   if (!leader) throw unhealthy(scope, `no leader in its ${kind}`);
-  const routing = {
-    leader: leader.host.pod,
-    replicas: patronis.filter((one) => one !== leader).map(({ host }) => host.pod),
-    strangers: pods.filter((pod) => isMember(pod) && !hasLabels(pod, labels)),
-    roleLabels,
-    leaderEndpoints: kind === 'endpoints' ? scope : undefined,
-    postgresPort: portIn(first, 'postgresql') ?? 0,
-    restPort: portIn(first, 'restapi') ?? 0,
-    namespace: access.namespace,
-    names: [name, scope],
-  };
+  const routing = describeRouting({ scope, patronis, pods }, leader, access.namespace, name);
   const client = clientPodOf(first.host, scope, labels);
   const own = members.map(({ node, ...patroni }) => ({
     ...node,
@@ -133,6 +123,27 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
     lines: [...own.map((node) => node.name), `keys in ${kind}`],
     pooler: way.pooler,
     target: onPods(found, named.consent, check),
+  };
+}
+
+/** Returns what tells the Services of a cluster. `name` is the one that the user gave. @throws as dcsOf */
+export function describeRouting(
+  { scope, patronis, pods }: Awaited<ReturnType<typeof patronisOf>>,
+  leader: PodPatroni,
+  namespace: string,
+  name: string,
+): Routing {
+  const { labels, kind, roleLabels } = dcsOf(leader, scope);
+  return {
+    leader: leader.host.pod,
+    replicas: patronis.filter((one) => one !== leader).map(({ host }) => host.pod),
+    strangers: pods.filter((pod) => isMember(pod) && !hasLabels(pod, labels)),
+    roleLabels,
+    leaderEndpoints: kind === 'endpoints' ? scope : undefined,
+    postgresPort: portIn(leader, 'postgresql') ?? 0,
+    restPort: portIn(leader, 'restapi') ?? 0,
+    namespace,
+    names: [name, scope],
   };
 }
 

@@ -8,7 +8,7 @@ it.for([
   ['', [UNIT]],
 ] as const)('under the supervisor %j, an import lists %j', ([supervisor, listed]) => {
   const assumed = [
-    { at: 'not known', was: UNIT, why: 'assumed: it leaves PostgreSQL running', kind: 'premise' as const },
+    { at: 'not known', was: UNIT, why: 'assumed: it leaves PostgreSQL running', kind: 'default' as const },
   ];
   expect(withSupervisors(assumed, new Map([['db-0', supervisor]])).map(({ was }) => was)).toEqual(listed);
 });

@@ -108,6 +108,6 @@ it("lists HAProxy's assumed release among the differences, and counts the logs' 
     faults,
   } = upgradeResult(storedJson('c45e3fa0', 'limits/run.json') as StoredResult);
   expect(JSON.stringify(notTested)).not.toContain('filter trace');
-  expect(changes.at(-1)).toMatchObject({ at: 'haproxy.cfg:16', kind: 'premise' });
+  expect(changes.at(-1)).toMatchObject({ at: 'haproxy.cfg:16', kind: 'default' });
   expect(decisions?.faultMs).toBe(Math.min(...faults.flatMap(({ effectiveAtMs }) => effectiveAtMs ?? [])));
 });

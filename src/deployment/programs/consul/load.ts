@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Findings, Section } from '../../../cluster/source/section.js';
 import type { DcsAgent, Source } from '../../../cluster/source/source.js';
-import { PREMISE } from '../../../cluster/components/patroni/source/reasons.js';
+import { BY_DEFAULT } from '../../../cluster/components/patroni/source/reasons.js';
 import { usedDcsSection } from '../../../cluster/components/patroni/node-config.js';
 import type { SettingOverrides } from '../../../cluster/components/settings.js';
 import { consulModel, DEFAULT_RAFT_MULTIPLIER } from '../../../cluster/components/consul/model.js';
@@ -22,7 +22,7 @@ export function parseConsulAgents(source: Source, nodes: readonly Section[], fin
   const voters = (source.hosts?.dcsMembers ?? source.dcsHosts)?.length;
   if (voters === undefined) {
     findings.assume("Consul's agents", 'Patroni asks a client agent, and no server', {
-      kind: 'premise',
+      kind: 'default',
       option: '--ssh HOSTS',
     });
     return {};
@@ -33,7 +33,7 @@ export function parseConsulAgents(source: Source, nodes: readonly Section[], fin
   const inForce = autopilotSchema.safeParse(source.hosts?.autopilot).data;
   if (!inForce) {
     const what = isWhole ? "the settings in the servers' files" : 'its defaults';
-    findings.assume("Consul's autopilot", `it has ${what}, and no \`set-config\` has changed them`, PREMISE);
+    findings.assume("Consul's autopilot", `it has ${what}, and no \`set-config\` has changed them`, BY_DEFAULT);
   }
   const autopilots = inForce ? [inForce] : isWhole ? servers : [{ CleanupDeadServers: true, MinQuorum: 0 }];
   return {

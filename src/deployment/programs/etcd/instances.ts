@@ -189,7 +189,7 @@ function excerpts(
       at: placeOf(first[0]),
       was: "etcd's addresses",
       why,
-      kind: 'premise',
+      kind: 'default',
       option: '--etcd FILE',
     });
   const isInSettings = (one: Written): boolean =>
@@ -217,7 +217,7 @@ function wholeFiles(
     findings.assume(
       'the other files of etcd',
       `like the first, for ${members.length - given} of ${members.length} members`,
-      { kind: 'premise', option: '--etcd FILE for each member' },
+      { kind: 'default', option: '--etcd FILE for each member' },
     );
   const files = members.map((member) => {
     const source = member.source ?? model?.source?.filter((one) => intendedFlag(one) !== 'force-new-cluster') ?? [];

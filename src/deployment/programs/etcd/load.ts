@@ -70,6 +70,11 @@ export function resolveEtcd({
         why: `left out: Patroni uses ${dcs.name}`,
         kind: 'ignored',
       });
+  if (dcs.runsEtcd && sources.length === 0 && !source.hosts?.services)
+    findings.assume("etcd's heartbeat and election", "etcd's defaults, 100 ms and 1 s", {
+      kind: 'default',
+      option: '--etcd FILE',
+    });
   const timers = dcs.runsEtcd ? readTimers(sources, findings) : {};
   const isComplete = source.isComplete && sources.filter(isWhole).length === findLaunches(source, 'etcd').length;
   const etcd = { sources, isComplete, real: source.hosts?.dcsMembers, release: source.releases?.etcd };
@@ -114,11 +119,6 @@ export function readStackEtcd({ stack: { programs = [] }, releases, locate }: St
 
 /** The timers that the bounds and a game day go by. No file of Patroni has them. */
 function readTimers(sources: readonly EtcdSource[], findings: Findings): SettingOverrides {
-  if (sources.length === 0)
-    findings.assume("etcd's heartbeat and election", "etcd's defaults, 100 ms and 1 s", {
-      kind: 'premise',
-      option: '--etcd FILE',
-    });
   const refuse = (setting: Written | undefined, expected: string): void => {
     findings.problems.add(`${setting?.path}:${setting?.line}:1: expected ${expected}: etcd does not start with that`);
   };

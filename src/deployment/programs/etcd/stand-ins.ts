@@ -39,7 +39,15 @@ const OURS: readonly [flag: RegExp, value: string | Reason][] = [
   [/^wal-dir$/, `${DATA_DIRECTORY}/wal`],
   [/crl-file$|-cert-allowed-/, { why: 'left out: the twin has its own certificates', kind: 'stand-in' }],
   [/log-rotation|^log-output$|tracing|^cors$/, { why: 'left out: logs, traces and browsers', kind: 'monitoring' }],
-  [/^host-whitelist$/, { why: 'left out: it is assumed to have the addresses that Patroni uses', kind: 'premise' }],
+  [
+    /^host-whitelist$/,
+    {
+      why: 'left out: it is assumed to have the addresses that Patroni uses',
+      kind: 'left-out',
+      affects: 'dcs',
+      name: 'host-whitelist',
+    },
+  ],
   [/ca-file$/, AUTHORITY_FILE],
   [/^peer-.*cert-file$/, filesOf('peer').cert],
   [/^peer-.*key-file$/, filesOf('peer').key],

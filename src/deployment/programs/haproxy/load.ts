@@ -120,7 +120,7 @@ export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
     findings.assume(
       'client route',
       "the virtual IP, at which HAProxy does not listen; leave out vip-manager's file to test HAProxy",
-      { kind: 'premise', guess: 'route' },
+      { kind: 'guess', guess: 'route' },
     );
   const entrance: BindSite['entrance'] = isBehindPooler ? 'pooler' : hasAddress && !isApart ? 'virtual-ip' : 'direct';
   for (const { source, binds } of entrance === 'virtual-ip' ? servers.proxies : []) {
@@ -161,7 +161,7 @@ function noteLikelyNode([only, second]: readonly Placement[], { hosts, findings 
   ].find((host) => host !== undefined && hosts.nodes.includes(host));
   if (node === undefined || hosts.nodes.includes(only.host.value)) return undefined;
   findings.assume('host of HAProxy', 'one of its own, although its file points to a node', {
-    kind: 'premise',
+    kind: 'guess',
     guess: 'haproxy',
   });
   return node;
@@ -202,7 +202,7 @@ function placeProxies(
   const lacking = beside.filter((host) => !isListed(host) && !placed.some((one) => one.host.value === host));
   if (!model || lacking.length === 0) return placed;
   findings.assume('hosts of HAProxy', 'each host that can have the virtual IP, with the same file', {
-    kind: 'premise',
+    kind: 'guess',
     guess: 'haproxy',
     option: '--haproxy FILE',
   });

@@ -1,5 +1,5 @@
 import { UsageError } from '../../../core/errors.js';
-import { parseEndpoints } from '../../../cluster/source/addresses.js';
+import { isLocal, isSameHost, parseEndpoints, parseHost } from '../../../cluster/source/addresses.js';
 import { variablesOf } from '../../../cluster/source/env-file.js';
 import type { ParsedFiles } from '../../load.js';
 import type { Findings, Section } from '../../../cluster/source/section.js';
@@ -8,11 +8,16 @@ import { readDynamicConfig } from '../../../cluster/components/patroni/dynamic-c
 import { bootstrapConfig, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import type { Mapping } from '../../../cluster/components/patroni/values.js';
 import { portsOfPooler } from '../pgbouncer/source.js';
-import { acceptsLeaderOnly } from '../../../cluster/components/haproxy/health-check.js';
-import { READ_NAME } from '../../../cluster/components/haproxy/listeners.js';
+import { acceptsLeaderOnly, NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.js';
+import { intendedListeners, READ_NAME } from '../../../cluster/components/haproxy/listeners.js';
 import { servesDatabase } from './collect.js';
-import { shortPlace } from './files.js';
+import { joinedText, shortPlace } from './files.js';
 import { parseHaproxyFiles, UnknownRoute, type HaproxyReading, type HaproxySource } from './source.js';
+import { sectionsOf } from '../../../cluster/components/haproxy/config-file.js';
+import type { Server } from '../../../cluster/components/haproxy/servers.js';
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
+import { formatList } from '../../../core/words.js';
+import { listOwnHosts, readMachine } from '../../machines.js';
 
 export interface ParsedHaproxy {
   /** Those that a twin can run come first. */
@@ -37,8 +42,9 @@ export function parseHaproxyLaunches(
       hint: 'In a twin, --via chooses among the ports of HAProxy. Add --haproxy FILE, or its host to --ssh.',
       advises: ['--haproxy'],
     });
+  const ofNodes = patroni.nodes.flatMap((file) => listOwnHosts(readMachine('', file)));
   const all = launches.flatMap((launch) =>
-    parseLaunch(launch, findings, {
+    parseLaunch(launch, findings, ofNodes, {
       via,
       pooler: pgbouncer.map(portsOfPooler)[0],
       keepsBroken: !refusesBroken,
@@ -66,12 +72,17 @@ export function parseHaproxyLaunches(
   return { proxies, haproxy: proxies[0]?.source };
 }
 
-function parseLaunch(launch: Launch, findings: Findings, reading: HaproxyReading): ParsedHaproxy['proxies'] {
+function parseLaunch(
+  launch: Launch,
+  findings: Findings,
+  ofNodes: readonly string[],
+  reading: HaproxyReading,
+): ParsedHaproxy['proxies'] {
   const { host, files, env } = launch;
   const leave = (at: string, why: string, kind: 'left-out' | 'unused'): [] => {
     findings.changes.push({
       at,
-      was: `the HAProxy of ${host?.name}`,
+      was: host ? `the HAProxy of ${host.name}` : 'HAProxy',
       why: `left out: ${why}`,
       kind,
       affects: 'way',
@@ -83,6 +94,13 @@ function parseLaunch(launch: Launch, findings: Findings, reading: HaproxyReading
   if (!files[0]) return leave('not known', 'its configuration was not found', 'left-out');
   if (host && !servesDatabase(files) && !files.some(({ text }) => text.includes('{{')))
     return leave(files[0].path, 'it has no port for PostgreSQL', 'unused');
+  const tier = findOtherTier(files, ofNodes, reading);
+  if (tier)
+    return leave(
+      shortPlace({ files }, tier.line),
+      `it balances ${tier.names}, which are no nodes, and no check finds the leader there`,
+      'left-out',
+    );
   try {
     const known = parsedLaunches.get(launch);
     const isKnown = known && known.reading.via?.join() === reading.via?.join();
@@ -93,6 +111,22 @@ function parseLaunch(launch: Launch, findings: Findings, reading: HaproxyReading
     if (!(error instanceof UnknownRoute)) throw error;
     return leave(error.message, 'an unknown value decides where its sessions go', 'left-out');
   }
+}
+
+/** Returns the servers of an HAProxy that only spreads sessions over poolers on other hosts, which find the leader. */
+function findOtherTier(
+  files: Launch['files'],
+  ofNodes: readonly string[],
+  { postgresPorts = [] }: HaproxyReading,
+): { line: number; names: string } | undefined {
+  const { check, servers = [] } = intendedListeners(sectionsOf(joinedText({ files })), postgresPorts)?.write ?? {};
+  const isOther = ({ host, port }: Server): boolean =>
+    parseHost(host) !== undefined &&
+    !isLocal(host) &&
+    ![USUAL_PORTS.postgres, ...postgresPorts].includes(port ?? USUAL_PORTS.postgres) &&
+    !ofNodes.some((one) => isSameHost(one, host));
+  if (!servers[0] || check !== NO_HTTP_CHECK || ofNodes.length === 0 || !servers.every(isOther)) return undefined;
+  return { line: servers[0].line, names: formatList(servers.map(({ name }) => name)) };
 }
 
 /** Without any dynamic configuration, a check for the standby leader is believed. */

@@ -107,7 +107,7 @@ function chosenPorts({ write, read, others, reading: { via = [], pooler } }: Hap
   const chosen = `${write.port} for writes and ${read.port} for reads${isByPooler ? ', both with PgBouncer' : ''}`;
   const why = `assumed: ${chosen}, not ${rivals.map(({ port }) => port).join(' or ')}`;
   return [
-    { at: 'not known', was: "the applications' ports", why, kind: 'premise', guess: 'route', option: '--via PORT' },
+    { at: 'not known', was: "the applications' ports", why, kind: 'guess', guess: 'route', option: '--via PORT' },
   ];
 }
 
@@ -140,7 +140,7 @@ function passedByReplicas(source: HaproxySource): Change[] {
   return [
     source.hasUnreadCheck
       ? { ...change, kind: 'left-out', affects: 'way', name: 'check' }
-      : { ...change, kind: 'premise', option: '--via PORT' },
+      : { ...change, kind: 'guess', guess: 'route', option: '--via PORT' },
   ];
 }
 

@@ -48,7 +48,7 @@ const RULES: readonly [RegExp, Reason][] = [
   [begins('chroot daemon master-worker pidfile user group uid gid node description localpeer unix-bind'), OWN],
   [begins('set-dumpable cpu-\\S+ nbproc (stats\\s)?bind-process ulimit-n setcap'), SIZING],
   [begins('debug log-send-hostname trace email-alert'), MONITORING],
-  [begins('zero-warning'), { why: 'assumed: your HAProxy starts without a warning', kind: 'premise' }],
+  [begins('zero-warning'), { why: 'assumed: your HAProxy starts without a warning', kind: 'default' }],
   [begins('resetenv unsetenv'), OWN],
   [/^external-check( preserve-env)?$|^httpclient/, DEFINITION],
   [

@@ -144,7 +144,7 @@ export function resolveCheck(
   if (!isNamed && !placed.launch.host?.userIds && !read({ user: 'keepalived_script' }))
     return differ({
       why: 'assumed: it runs as root, as it does unless the host has a user keepalived_script',
-      kind: 'premise',
+      kind: 'default',
       option,
     });
   if (statement.keyword === 'script' && lacksShell(commandOf(statement)))

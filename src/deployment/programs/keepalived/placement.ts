@@ -70,7 +70,7 @@ export function placeKeepalived(
     const mayBeOwn = !isApart(address) || (host.origin.kind === 'answer' && !isNode(host.value));
     if (mayBeOwn && !hosts.at(address) && !launch.host) hosts.learn(host.value, address);
     if (host.origin.kind === 'assumption' && (address === '' || isNode(host.value)))
-      findings.assume('hosts of keepalived', where, { kind: 'premise', guess: 'keepalived' });
+      findings.assume('hosts of keepalived', where, { kind: 'guess', guess: 'keepalived' });
   }
   const stated = all[0] && hosts.listStated(all[0].launch)?.filter((host) => !taken.includes(host));
   // The peers whose files are not given are the other hosts of the answers.

@@ -9,7 +9,7 @@ import { decidedText } from '../../../cluster/source/addresses.js';
 import {
   omit,
   leaveUntested,
-  PREMISE,
+  BY_DEFAULT,
   OWN,
   IGNORED,
   NO_SETTING,
@@ -57,14 +57,14 @@ export function takeDcs(
       'DCS',
       nodes.length === 0 ? '3 × etcd' : '3 × etcd; the file names none',
       nodes.length === 0
-        ? { ...PREMISE, guess: 'dcs-members', option: '--patroni FILE' }
+        ? { kind: 'guess', guess: 'dcs-members', option: '--patroni FILE' }
         : { kind: 'assumed', affects: 'dcs', name: 'dcs', option: '--env-file FILE' },
     );
   const etcd = found[0]?.name.startsWith('etcd') === false ? [] : given;
   const { title = '', timing } =
     Object.values(DCS_MODELS).find(({ sections }) => (found[0]?.name ?? '') in sections) ?? {};
   if (topology !== WITH_ETCD && timing?.assumed !== undefined && consul.consulRaftMultiplier === undefined)
-    findings.assume(`${title}'s timers`, timing.assumed, PREMISE);
+    findings.assume(`${title}'s timers`, timing.assumed, BY_DEFAULT);
   const checks = found.some(({ checksAgent }) => checksAgent) ? ({ consulChecks: AGENT_CHECK } as const) : {};
   const runsEtcd = topology === WITH_ETCD;
   return { topology, etcd, name: found[0]?.name, runsEtcd, settings: runsEtcd ? {} : { ...checks, ...consul } };

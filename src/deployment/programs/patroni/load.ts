@@ -1,8 +1,8 @@
-import { ASSUMED_VERSION, BIN_DIR_VERSION } from '../../../cluster/topology/changes.js';
+import { ASSUMED_VERSION, BIN_DIR_VERSION, type Change } from '../../../cluster/topology/changes.js';
 import { findPostgresqlMajor, findPatroniRelease } from '../../../core/packages.js';
 import { PROXY_NAMES } from '../../../cluster/components/router-models.js';
 import { isLocal, parseHost } from '../../../cluster/source/addresses.js';
-import { NODES_OPTION } from '../../../cluster/source/facts.js';
+import { NODES_OPTION, RESTART, UNIT_OPTION } from '../../../cluster/source/facts.js';
 import type { StackSource } from '../../from-stack.js';
 import type { HostFacts, NodeFacts } from '../../../cluster/source/host-facts.js';
 import type { Instance } from '../../deployment.js';
@@ -33,7 +33,7 @@ import { assignNodes, nodeFinder } from './nodes.js';
 import { filled, takeSettings } from './settings.js';
 import { findAskedLabels } from './tags.js';
 import { takeTls } from './tls.js';
-import { PREMISE } from '../../../cluster/components/patroni/source/reasons.js';
+import { BY_DEFAULT } from '../../../cluster/components/patroni/source/reasons.js';
 import { isTruthy, sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
 import { mergeSettings, type NodeSettings } from './in-force.js';
 import { readCustomConf, readHbaFile } from './postgres-files.js';
@@ -41,6 +41,7 @@ import { readRestartPolicy, readUnitFile } from './unit.js';
 import { findDevice } from './watchdog.js';
 
 const NO_LAUNCH: Launch = { program: 'patroni', files: [], env: [], fileSystem: { find: () => Promise.resolve([]) } };
+const UNKNOWN_RESTART = { kind: 'guess', guess: 'restart', name: RESTART, option: UNIT_OPTION } as const;
 const THREE_NODES: Assumption = { subject: 'the number of nodes', assumed: 'three', option: NODES_OPTION };
 
 export type ParsedPatroni = PatroniFiles;
@@ -120,6 +121,10 @@ export async function placeNodes({
     parsed.patroni.shown?.values ??
     nodes.map(({ values }) => bootstrapConfig(values)).find(isTruthy);
   for (const machine of machines) Object.assign(machine, await readOtherFiles(machine, dynamic, findings));
+  if (!hosts && machines.some(({ file }) => file) && machines.every(({ unit }) => !unit)) {
+    if (source.likelyUnit) for (const machine of machines) machine.unit = source.likelyUnit;
+    else findings.assume('the restart of Patroni', 'a supervisor restarts it at once after a crash', UNKNOWN_RESTART);
+  }
   const network = new Network(machines, parsed.haproxy.haproxy?.write.servers, parsed.virtualIp.addresses, {
     proxyHosts: listOtherHosts(source, PROXY_NAMES),
     stated: source.stated?.addresses,
@@ -140,7 +145,7 @@ export async function placeNodes({
       "Patroni's version",
       `${needed.release}, since ${needed.key.path.join('.')} needs ${needed.key.since}`,
       {
-        kind: 'premise',
+        kind: 'default',
         option: '--running patroni=VERSION',
       },
     );
@@ -330,36 +335,34 @@ function noteUnknown(
       files > 1 ? 'one for each file' : 'three',
       isGuess
         ? { kind: 'assumed', affects: 'promotion', name: 'node-count', guess: 'nodes', option: THREE_NODES.option }
-        : { ...PREMISE, option: '--patroni FILE for each node' },
+        : { ...BY_DEFAULT, option: '--patroni FILE for each node' },
     );
   if (files > 0 && (files < members || isGuess))
     findings.assume("the other nodes' files", 'the same, but for addresses, tags and recovery_conf', {
-      kind: 'premise',
+      kind: 'default',
       option: '--patroni FILE for each node',
     });
   if (rest === undefined && haproxy !== undefined && files > 1 && files < members)
     findings.assume(
       'number of nodes',
       `${members}: each server of HAProxy is a node, also one without a file`,
-      PREMISE,
+      BY_DEFAULT,
     );
   if (rest === undefined) noteUnknownVersions(running, findings);
   return isGuess ? THREE_NODES : undefined;
 }
 
 function noteUnknownVersions(running: Running | undefined, findings: Findings): void {
-  const { patroni, postgresql } = running ?? {};
-  const assume = (program: keyof typeof ASSUMED_VERSION, subject: string): void =>
+  const assume = (program: keyof typeof ASSUMED_VERSION, subject: string, kind: Pick<Change, 'kind' | 'guess'>): void =>
     findings.assume(subject, "yours behaves as the twin's", {
-      kind: 'premise',
+      ...kind,
       name: ASSUMED_VERSION[program],
       option: `--running ${program}=VERSION`,
     });
-  if (patroni === undefined && postgresql === undefined)
-    findings.assume('versions', "yours behave as the twin's", { kind: 'premise', option: '--running patroni=VERSION' });
-  else if (patroni === undefined) assume('patroni', "Patroni's version");
-  else if (postgresql === undefined && !findings.changes.some(({ name }) => name === BIN_DIR_VERSION))
-    assume('postgresql', "PostgreSQL's version");
+  if (running?.patroni === undefined)
+    assume('patroni', "Patroni's version", { kind: 'guess', guess: 'patroni-release' });
+  if (running?.postgresql === undefined && !findings.changes.some(({ name }) => name === BIN_DIR_VERSION))
+    assume('postgresql', "PostgreSQL's version", BY_DEFAULT);
 }
 
 export function readStackPatroni({ stack }: Pick<StackSource, 'stack'>): PatroniDeployment {

@@ -131,11 +131,11 @@ function chooseDynamic(files: readonly Section[], current: Section | undefined, 
     .filter(({ keys }) => keys.length > 0);
   const chosen = current ?? initial[0];
   if (!chosen) {
-    findings.assume('dynamic configuration', "Patroni's defaults", { kind: 'premise', option: '--show-config FILE' });
+    findings.assume('dynamic configuration', "Patroni's defaults", { kind: 'default', option: '--show-config FILE' });
     return new Section({}, () => ({ at: 'not known', exact: 'not known' }), findings);
   }
   if (!current)
-    findings.assume('later edits of bootstrap.dcs', 'none', { kind: 'premise', option: '--show-config FILE' });
+    findings.assume('later edits of bootstrap.dcs', 'none', { kind: 'default', option: '--show-config FILE' });
   const { at } = chosen.place();
   for (const other of initial.filter(({ values }) => !isDeepStrictEqual(values, chosen.values))) {
     const keys = listDifferingKeys(readEffective(other), readEffective(chosen));

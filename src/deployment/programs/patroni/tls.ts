@@ -18,7 +18,7 @@ import {
   type Mapping,
 } from '../../../cluster/components/patroni/values.js';
 import { dcsSchemeOf } from './layout/dcs-client.js';
-import { omit, PREMISE } from '../../../cluster/components/patroni/source/reasons.js';
+import { OWN_CREDENTIALS } from '../../../cluster/components/patroni/source/reasons.js';
 
 interface TlsSources {
   nodes: readonly Section[];
@@ -57,14 +57,18 @@ export function takeTls(
   findings.assume(
     'certificates',
     'they are valid, and accepted wherever they are checked; the twin has its own',
-    PREMISE,
+    OWN_CREDENTIALS,
   );
   if (nodes.length === 0)
-    findings.assume('TLS of other servers', 'none', { kind: 'premise', option: '--patroni FILE' });
+    findings.assume('TLS of other servers', 'none', { kind: 'default', option: '--patroni FILE' });
   // Where a file has the rest of the section, a rule warns of it.
   const listens = nodes.some(({ values }) => valueAt(values, ['restapi', 'listen']) !== undefined);
   if (check && nodes.length > 0 && !listens && !nodes.some(hasRestTls) && rest?.tls === undefined)
-    findings.assume('restapi.certfile', "the environment sets it, since HAProxy's checks use TLS", PREMISE);
+    findings.assume('restapi.certfile', "the environment sets it, since HAProxy's checks use TLS", {
+      kind: 'assumed',
+      affects: 'way',
+      option: '--env-file FILE',
+    });
   return { tls };
 }
 
@@ -97,7 +101,7 @@ function hasDcsTls(node: Section, hasOwnEtcd: boolean): boolean {
   const { use_ssl: usesSsl, cert } = section.values;
   if (dcsSchemeOf(section.values) !== 'https' && parseBoolean(usesSsl) !== true) return false;
   if (!Object.values(DCS_MODELS).some(({ sections, tls }) => tls && name in sections)) {
-    node.note(name, omit('premise', 'the twin has it only for etcd'), `TLS of ${name}`);
+    node.note(name, { why: 'left out: the twin has it only for etcd', ...OWN_CREDENTIALS }, `TLS of ${name}`);
     return false;
   }
   if (isTruthy(cert) && !hasOwnEtcd) section.note('cert', NO_CLIENT_CERTIFICATES);

@@ -2,7 +2,7 @@ import { scalarText } from '../../../cluster/components/patroni/values.js';
 import type { NodeLayout, WatchdogDevice } from '../../../cluster/topology/layout.js';
 import type { Machine } from '../../machines.js';
 import type { Findings, Section } from '../../../cluster/source/section.js';
-import { omit, PREMISE } from '../../../cluster/components/patroni/source/reasons.js';
+import { omit, BY_DEFAULT } from '../../../cluster/components/patroni/source/reasons.js';
 
 export interface ImportedWatchdog {
   mode: 'required' | 'automatic';
@@ -33,7 +33,7 @@ export function takeWatchdog(
     findings.assume(
       'watchdog device',
       'none exists on the hosts; in the mode automatic, Patroni uses one if it does',
-      PREMISE,
+      BY_DEFAULT,
     );
   return required[0] && { mode: 'required', safetyMargin: required[0].safetyMargin };
 }

@@ -135,11 +135,12 @@ function bySocket(directory: string, port: number, site: Site): Upstream {
   const plain = (path: string): string => posix.join(path, '/').replace(/^\/var\/run\//, '/run/');
   const { sockets, host } = site;
   const isThere = sockets?.some((one) => plain(one) === plain(directory));
-  const why = 'assumed: PostgreSQL has its socket in this directory; no file sets unix_socket_directories';
+  const isUsual = ['/run/postgresql/', '/tmp/'].includes(plain(directory));
+  const what = 'PostgreSQL has its socket in this directory; no file sets unix_socket_directories';
   return {
     hosts: [isThere === false ? OWN_DIRECTORY : POSTGRES_SOCKETS],
     port: portAt(host, port, site) === 'postgres' ? USUAL_PORTS.postgres : CLOSED_PORT,
-    fate: isThere === undefined ? { why, kind: 'premise' } : undefined,
+    fate: isThere === undefined ? { ...guess(what), ...(isUsual && { kind: 'default' }) } : undefined,
   };
 }
 

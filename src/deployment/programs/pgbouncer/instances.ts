@@ -25,6 +25,7 @@ import {
 import { formatPlace, type PgbouncerSource } from './source.js';
 import type { Database } from '../../../cluster/components/pgbouncer/config-file.js';
 import { hostOfStandIn } from '../../../cluster/topology/programs/stand-ins.js';
+import { OWN_CREDENTIALS } from '../../../cluster/components/patroni/source/reasons.js';
 
 interface Context extends Surroundings, Pick<Facts, 'entry'> {
   hosts: Hosts;
@@ -199,7 +200,7 @@ function placeSources(sources: readonly PgbouncerSource[], context: Context): Pl
   // One file on a node may be that node's copy of a file that all nodes have.
   const isLoneOnNode = placed.length === 1 && !model.launch.host && !stated && nodes.includes(model.host.value);
   if (isLoneOnNode || placed.some(({ host }) => host.origin.kind === 'assumption'))
-    findings.assume("PgBouncer's hosts", model.where, { kind: 'premise', guess: 'pgbouncer', option: '--ssh HOSTS' });
+    findings.assume("PgBouncer's hosts", model.where, { kind: 'guess', guess: 'pgbouncer', option: '--ssh HOSTS' });
   return model.launch.host
     ? placed
     : placed.toSorted((a, b) => wanted.indexOf(a.host.value) - wanted.indexOf(b.host.value));
@@ -245,7 +246,7 @@ function noteAssumptions(config: PoolerConfig, context: Context): void {
   const { entries, isBeside } = config;
   const write = entries.find(({ use }) => use === 'write');
   const logins = "its files of users and rules admit the application's user with its password";
-  findings.assume("PgBouncer's logins", logins, { kind: 'premise' });
+  findings.assume("PgBouncer's logins", logins, OWN_CREDENTIALS);
   if (
     entries.some(
       ({ use, hosts, port }) => use !== 'read' && (hosts.join() !== write?.hosts.join() || port !== write.port),

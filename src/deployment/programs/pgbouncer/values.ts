@@ -89,7 +89,7 @@ function forTheLoad(name: string, value: string): Translated | undefined {
 function asSql(name: string, value: string): Translated | undefined {
   if (name === 'auth_query') {
     const why = "assumed: it returns the user's password, as the twin's own query does";
-    return { value: equivalentAuthQuery(value), fate: { why, kind: 'premise' } };
+    return { value: equivalentAuthQuery(value), fate: { why, kind: 'equivalent', routine: false } };
   }
   if (!/^(connect|server_check|server_reset)_query$/.test(name)) return undefined;
   // PgBouncer's own word for an empty query, since 1.25.

@@ -36,7 +36,7 @@ function placeVipManagers(all: readonly ParsedVipManager[], context: VipContext)
   });
   for (const { host, entries } of placed) {
     if (host.origin.kind === 'assumption')
-      findings.assume('hosts of vip-manager', IN_ORDER, { kind: 'premise', guess: 'vip-manager' });
+      findings.assume('hosts of vip-manager', IN_ORDER, { kind: 'guess', guess: 'vip-manager' });
     if (host.value === '' && entries[0])
       note(findings, entries[0], { was: 'vip-manager', why: 'left out: each node has another file', kind: 'left-out' });
   }

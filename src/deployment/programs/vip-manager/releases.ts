@@ -47,7 +47,7 @@ export function chooseRelease(
   // Only the image of a node that uses Consul has the release for Consul.
   if (own === undefined || (asksAgent(dcsType) && (context.proxy || section !== dcsType)))
     return differ('left out: the twin has no release of it for this DCS and these versions', 'left-out');
-  if (isOnApi2) return differ("assumed: 1.x, since later ones do not see Patroni's keys in etcd's v2 API", 'premise');
+  if (isOnApi2) return differ("assumed: 1.x, since later ones do not see Patroni's keys in etcd's v2 API", 'default');
   const asksPatroni = dcsType === 'patroni';
   const loss = asksPatroni ? 'Patroni does not answer' : 'the DCS has no leader';
   // Release 1 gives it up at each error, as 5 does.

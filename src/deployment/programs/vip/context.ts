@@ -73,17 +73,17 @@ export function addCopies<Item extends Omit<Placed, 'owner'>>(
   const { program: name } = last.launch;
   const [subject, option] = [`the other hosts' ${name}`, `--${name} FILE`];
   if (listedPrograms.some((program) => program === name)) {
-    findings.assume(subject, `none, since --${name} lists the file of each host that runs it`, { kind: 'premise' });
+    findings.assume(subject, `none, since --${name} lists the file of each host that runs it`, { kind: 'default' });
     return own;
   }
   const runners = others.every((host) => hosts.nodes.includes(host)) ? 'each Patroni node' : 'another host';
   const assumed = `${runners} runs it too, with the same file but for addresses`;
-  // A node without any file is a copy as a whole, which is a premise of the audit already.
-  const isPremise = others.every((host) => hosts.nodes.includes(host) && !hosts.network.machine(host).file);
+  // A node without any file is a copy as a whole, which is listed already.
+  const isCopy = others.every((host) => hosts.nodes.includes(host) && !hosts.network.machine(host).file);
   const typed = { kind: 'assumed', affects: 'way', name: `${name}-copies`, option } as const;
   const guess = MOVERS.find((program) => program === name);
   findings.assume(subject, assumed, {
-    ...(isPremise ? { kind: 'premise', option: `${option} for each host` } : typed),
+    ...(isCopy ? { kind: 'guess', option: `${option} for each host` } : typed),
     guess,
   });
   const origin = { kind: 'assumption', subject, assumed, option } as const;

@@ -114,9 +114,14 @@ export function resolveVirtualIp(loading: Loaded): VirtualIpDeployment {
   const release = parsed.vipManager[0] && chooseRelease(parsed.vipManager[0], facts, context);
   const vipManager = resolveVipManagers(parsed.vipManager, release?.version, context);
   const hasPath = context.proxy !== undefined || parsed.keepalived.length + parsed.vipManager.length > 0;
-  if (!hasPath && context.poolerPort === undefined)
+  if (!hasPath && loading.source.hosts?.services)
+    findings.assume('client route', "libpq's list of all nodes does what the Services do; the twin has none", {
+      kind: 'equivalent',
+      routine: false,
+    });
+  else if (!hasPath && context.poolerPort === undefined)
     findings.assume('client route', "libpq's list of all nodes, since no file of a proxy or a virtual IP was given", {
-      kind: 'premise',
+      kind: 'guess',
       guess: 'route',
       option: '--haproxy FILE',
     });
@@ -240,6 +245,6 @@ function numberAddresses({ keepalived, vipManager }: ParsedVirtualIp, context: V
     (ofKeepalived.flat().length > 0 && vipManager.length > 0);
   if (first && !isBound(first) && hasRivals)
     findings.assume("the applications' virtual IP", 'the first one that follows the leader or HAProxy', {
-      kind: 'premise',
+      kind: 'default',
     });
 }

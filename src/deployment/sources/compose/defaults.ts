@@ -38,7 +38,7 @@ export async function describeDefaults(
   const assumption = { at: `${first.place.path}:${first.place.line}`, was, option: OPTION };
   const differing = example === undefined ? [] : await compareWith(cluster, () => readWith(example));
   if (differing.length === 0)
-    return [{ ...assumption, why: 'assumed: not set, so the defaults in the Compose file hold', kind: 'premise' }];
+    return [{ ...assumption, why: 'assumed: not set, so the defaults in the Compose file hold', kind: 'default' }];
   return differing.map((program) => ({
     ...assumption,
     why: `not read: there is no .env, and with ${example} in place of the defaults, ${program} gets other settings`,

@@ -244,7 +244,7 @@ function describeVariables(nodes: readonly ContainerLaunch[]): Change[] {
   if (!cause) return [];
   const { at, name } = describeUnread(cause);
   const why = 'assumed: they give Patroni no wrong name, address or login';
-  return [{ at, name, was: `the variables of ${cause.name}`, why, kind: 'premise', overrules: ['patroni'] }];
+  return [{ at, name, was: `the variables of ${cause.name}`, why, kind: 'default', overrules: ['patroni'] }];
 }
 
 export function describeDeployment(cluster: Cluster): Project['deployed'] {

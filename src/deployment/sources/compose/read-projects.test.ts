@@ -315,7 +315,7 @@ configs:
       (root) => ({ envFile: [join(root, 'a.env')] }),
     );
     expect(runs).toEqual(['db1 patroni b.yml', 'db2 patroni node.yml']);
-    expect(sources.deployed?.differences).toMatchObject([{ was: 'MODE', kind: 'premise' }]);
+    expect(sources.deployed?.differences).toMatchObject([{ was: 'MODE', kind: 'default' }]);
   });
 
   it('counts replicas, and only the servers of Consul', async () => {

@@ -1,4 +1,4 @@
-import { basename, sep } from 'node:path';
+import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { DRILL_OPTION } from '../../../cluster/source/facts.js';
 import type { Launch } from '../../../cluster/source/source.js';
 import { saySame, withoutComments } from '../../file-forms.js';
@@ -6,6 +6,8 @@ import { isHaproxy, isOfOtherService, listServerHosts } from '../../programs/hap
 import type { Project } from './deployment-tool.js';
 import { OPTION_KEYS, raiseDoubt, type Doubt, type Leave } from './file-list.js';
 import type { Candidate, Survey } from './survey.js';
+import { placeholderIn } from '../../../cluster/source/placeholders.js';
+import { severalClusters } from './clusters.js';
 
 /** Decides about the files that lie in a project's folder, and that its tool does not deploy. */
 
@@ -44,6 +46,29 @@ export function narrowDoubt(file: { path: string }, doubt: Doubt | undefined, pr
   const isOfOtherProxy = ({ affects, option }: Doubt): boolean => affects === 'way' && option === DRILL_OPTION;
   const isAsked = project.deployed.differences.some(isOfOtherProxy) || isOfRole(file, project);
   return doubt && isOfOtherProxy(doubt) && !isAsked ? doubt : undefined;
+}
+
+/**
+ * A project in a subfolder does not outrank the nodes outside it, unless an address connects them.
+ * @throws UsageError `TWO_CLUSTERS` with the paths of each
+ */
+export function refuseClusterBeside({ tool, used, deployed }: Project, { candidates }: Survey): void {
+  const folder = dirname(used[0] ?? '.');
+  const ofProject = [...used, ...deployed.launches.flatMap(({ files }) => files.map(({ path }) => path))];
+  const outside = candidates.filter(
+    ({ path, draft }) =>
+      draft === undefined &&
+      relative(folder, path).startsWith('..') &&
+      !ofProject.some((one) => resolve(one) === resolve(path)),
+  );
+  const nodes = outside.filter(
+    ({ kind, text }) => kind === 'patroni' && placeholderIn(withoutComments(text)) === undefined,
+  );
+  const dialled = nodes.flatMap(({ text }) => withoutComments(text).match(/[\w.-]+(?=:\d)/g) ?? []);
+  const isConnected = deployed.launches.flatMap(listNames).some((name) => dialled.includes(name));
+  // A single file may be the one that the project's image is built with.
+  if (tool !== 'compose' || nodes.length < 2 || isConnected) return;
+  throw severalClusters([{ paths: outside.map(({ path }) => path) }, { paths: [folder] }], []);
 }
 
 function askAbout({ kind, path }: Candidate): Doubt {

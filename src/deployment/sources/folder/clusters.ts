@@ -105,7 +105,7 @@ function chooseFolder(folder: string, all: readonly string[], { paths }: Given):
   return paths.filter((path) => isBelow(path, folder) && !inner.some((other) => isBelow(path, other)));
 }
 
-function severalClusters(choices: readonly Lookahead[], advises: readonly string[]): UsageError {
+export function severalClusters(choices: readonly Lookahead[], advises: readonly string[]): UsageError {
   const lookaheads = choices.map(({ paths = [], cluster }) => {
     const words = [...paths, ...(cluster === undefined ? [] : ['--cluster', cluster])];
     return { paths, cluster, choice: words.map(shellQuoted).join(' ') };
@@ -114,7 +114,7 @@ function severalClusters(choices: readonly Lookahead[], advises: readonly string
   const more = rows.length > MOST_LISTED ? [`  and ${rows.length - MOST_LISTED} more`] : [];
   const hint = [
     'Give one of these lines in place of the folder.',
-    'If they are meant to be one cluster, give each node with --patroni.',
+    ...(advises.includes('--patroni') ? ['If they are meant to be one cluster, give each node with --patroni.'] : []),
   ].join('\n  ');
   const lines = [
     `expected the files of one cluster, got those of ${rows.length}:`,

@@ -22,7 +22,7 @@ import { describeMisfit, dropPrograms, fillNodes, isNodeConfig, lacksFile, print
 import { LooseChoice } from './loose-files.js';
 import { listEditFiles } from '../../programs/patroni/config-edits.js';
 import { isHaproxy } from '../../programs/haproxy/loose-file.js';
-import { chooseBesideProject, narrowDoubt, showsNoProxy } from './beside-project.js';
+import { chooseBesideProject, refuseClusterBeside, narrowDoubt, showsNoProxy } from './beside-project.js';
 import { describeUnread, Ledger, type LeftFile } from './ledger.js';
 import { isCustomConf, leavePostgresConf } from './postgres-conf.js';
 import { survey, type Candidate, type Survey } from './survey.js';
@@ -191,6 +191,7 @@ async function askTools(
     throw error;
   });
   if (!project) return undefined;
+  if (!namesNodes && cluster === undefined) refuseClusterBeside(project, found);
   const nodeFiles = listGiven('patroni', project, found, options);
   const deployed = nodeFiles.length > 0 ? await fillNodes(project.deployed, nodeFiles) : project.deployed;
   // The project was read without these files, and an answer to its question must not make us forget it.

@@ -3,6 +3,7 @@ import { withoutComments } from '../../file-forms.js';
 /** The configurations of proxies that the twin cannot run. One that serves any protocol counts with a port of PostgreSQL. */
 const SIGNS: readonly [title: string, name: RegExp, ...signs: RegExp[]][] = [
   ['Pgpool-II', /\.conf$/, /^[ \t]*backend_hostname\d+ *=/m],
+  ['PgBouncer under confd', /pgbouncer/, /\{\{-? *(\w+ +)?get[sv]*\b/],
   ['PgCat', /\.toml$/, /^[ \t]*\[pools\./m],
   ['PgDog', /\.toml$/, /^[ \t]*\[\[databases\]\]/m, /^[ \t]*(host|role) *=/m],
   ['Odyssey', /\.conf$/, /^[ \t]*storage +"[^"]*" *\{/m],

@@ -131,7 +131,7 @@ function ownAssumptions({ reasons }: Notes): Notes['changes'] {
       at: 'not known',
       was,
       why: `assumed: ${what}`,
-      ...(what === UNUSED ? { kind: 'assumed', affects: 'way' } : { kind: 'premise' }),
+      ...(what === UNUSED ? { kind: 'assumed', affects: 'way' } : { kind: 'default' }),
     }));
 }
 

@@ -5,11 +5,16 @@ import { hasLabels, type Labels, type List, type Pod } from '../../../infra/remo
 import type { PodLayout } from '../../../cluster/topology/layout.js';
 import { dataDirectoryOf, portIn, UNIT } from '../../../targets/inspect/patroni.js';
 import { type ReadOptions, readHosts, MEMBERS } from './read-hosts.js';
-import type { HostFacts } from '../../../cluster/source/host-facts.js';
-import { requireRights, TO_AUDIT } from '../../../infra/remote/kube/rights.js';
+import type { HostFacts, Notes } from '../../../cluster/source/host-facts.js';
+import { lacking, requireRights, TO_AUDIT } from '../../../infra/remote/kube/rights.js';
 import { tunnelTo } from '../../../infra/remote/kube/tunnel.js';
 import { supervisorOf, withSupervisors } from '../../../targets/kube/supervisor.js';
 import { patronisOf, type PodPatroni } from '../../../targets/kube/members.js';
+import { DCS_OF_PODS } from '../../../cluster/components/dcs-models.js';
+import { usedDcsSection } from '../../../cluster/components/patroni/node-config.js';
+import { UsageError } from '../../../core/errors.js';
+import { describeRouting } from '../../../targets/kube/find.js';
+import { chooseServices, type Routing, type Service } from '../../../targets/kube/services.js';
 
 /** A PodDisruptionBudget. */
 export interface Budget {
@@ -23,7 +28,8 @@ export interface Budget {
 export async function readPods(options: ReadOptions): Promise<HostFacts> {
   const { access, cluster: name } = await accessOf(options);
   await requireRights(access, TO_AUDIT);
-  const [{ scope, patronis }, budgets] = await Promise.all([patronisOf(access, name), listBudgets(access)]);
+  const [found, budgets] = await Promise.all([patronisOf(access, name), listBudgets(access)]);
+  const { scope, patronis } = found;
   const hosts = patronis.map(({ host }) => host);
   const facts = await readHosts(hosts, { ...options, cluster: scope }).finally(() =>
     Promise.all(hosts.map(({ ref }) => tunnelTo(ref).close())),
@@ -31,17 +37,45 @@ export async function readPods(options: ReadOptions): Promise<HostFacts> {
   const pods = describePods(patronis, budgets);
   const supervisors = await Promise.all(patronis.map(async (one) => [one.host.name, await supervisorOf(one)] as const));
   facts.reasons.set(UNIT, 'what restarts it in a pod is not read');
-  for (const subject of ["etcd's heartbeat and election", 'members of the DCS'])
-    facts.reasons.set(subject, 'not readable from a pod');
-  facts.reasons.set('client route', 'the twin has no Services');
+  const leader = patronis.find(({ host }) => host.name === facts.leader);
+  const isInKubernetes = leader && usedDcsSection(leader.values) === DCS_OF_PODS;
+  const services =
+    isInKubernetes && (await readServices(access, describeRouting(found, leader, access.namespace, name), facts));
   return {
     ...facts,
+    ...(services && { services }),
     nodes: facts.nodes.map((node) => ({ ...node, pod: pods.get(node.host.name) })),
     changes: withSupervisors(
       facts.changes.filter(({ was }) => was !== MEMBERS),
       new Map(supervisors),
     ),
   };
+}
+
+/** Returns the Services that `drill` would take. Where there is none, that is noted as an open edge. */
+async function readServices(access: KubeAccess, routing: Routing, { changes }: Notes): Promise<HostFacts['services']> {
+  const note = (why: string): HostFacts['services'] => {
+    changes.push({
+      at: 'not known',
+      was: 'the Service of the leader',
+      why,
+      kind: 'assumed',
+      affects: 'way',
+      name: 'service',
+    });
+    return {};
+  };
+  if ((await lacking(access, ['list services'])).length > 0)
+    return note('assumed: one follows the leader; you lack the right to list services');
+  const { items } = await ask<List<Service>>(access, { path: 'services' });
+  try {
+    return chooseServices(items, routing, []);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return note(
+      "assumed: applications find the leader, although no Service selects it by Patroni's label for its role",
+    );
+  }
 }
 
 async function listBudgets(access: KubeAccess): Promise<Budget[]> {

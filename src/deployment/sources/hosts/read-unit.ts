@@ -78,7 +78,7 @@ export async function readUnit(host: Host, { unit: name, enclosure }: HostProgra
       at,
       was: name,
       why: 'assumed: as systemd has loaded it; its files have changed since',
-      kind: 'premise',
+      kind: 'default',
     });
   const places = Object.entries({ ...UNIT_KEYS, startsAtBoot: '\\[Install\\]' }).flatMap(([key, start]) => {
     const pattern = new RegExp(`^\\s*${start}\\s*(=|$)`);

@@ -1,7 +1,7 @@
 import { isDcs } from '../../../cluster/components/dcs-models.js';
 import { PROXY_NAMES, type ProxyName } from '../../../cluster/components/router-models.js';
 import { useOf } from '../../../cluster/components/haproxy/listeners.js';
-import { applyFacts, CLUSTER_OPTION, ENTRY_OPTION, NODES_OPTION } from '../../../cluster/source/facts.js';
+import { applyFacts, CLUSTER_OPTION, ENTRY_OPTION, NODES_OPTION, UNIT_OPTION } from '../../../cluster/source/facts.js';
 import type { Source } from '../../../cluster/source/source.js';
 import type { GuessSubject } from '../../../cluster/topology/changes.js';
 import { programTitle } from '../../../cluster/components/process-models.js';
@@ -11,6 +11,8 @@ import { formatList } from '../../../core/words.js';
 import { formatAnyOf } from '../../describe.js';
 import type { ImportedStack } from '../import-stack.js';
 import { isNamedMember, tabulateImport } from './tabulate.js';
+import { NEWEST_TESTED } from '../../../cluster/components/patroni/versions.js';
+import { findPatroniRelease } from '../../../core/packages.js';
 
 /** The likely values of each guess in the table of the cluster. A value is an answer that the user could give. */
 
@@ -27,6 +29,14 @@ export interface Unknown {
 }
 
 const describeAny = (values: readonly string[]): string => values.map((value) => `with ${value}`).join(' or ');
+
+/** As in Debian 12's unit, in Pigsty's, and in Patroni's own sample until 2022. */
+const NO_RESTART: NonNullable<Source['likelyUnit']> = {
+  name: 'patroni.service',
+  settings: { restart: 'no', restartDelayMs: 100, killMode: 'process' },
+  shown: {},
+  places: {},
+};
 
 export const GUESSES: readonly Unknown[] = [
   {
@@ -90,7 +100,45 @@ export const GUESSES: readonly Unknown[] = [
     },
     describe: (values) => `on HAProxy's port ${formatAnyOf(values)}`,
   },
+  {
+    option: UNIT_OPTION,
+    guess: { subjects: ['restart'], subject: 'what restarts Patroni' },
+    listValues: ({ source }) => [
+      { value: 'a restart at once', source },
+      { value: '`Restart=no`', source: { ...source, likelyUnit: NO_RESTART } },
+    ],
+    describe: describeAny,
+  },
+  {
+    option: '--running patroni=VERSION',
+    guess: { subjects: ['patroni-release'], subject: "Patroni's release" },
+    listValues: ({ source, deployment }) => {
+      // An option has chosen the release that is to be tested.
+      const others = source.chosen?.patroni === undefined ? [NEWEST_TESTED.patroni] : [];
+      return listReleases('patroni', findPatroniRelease(deployment.nodes.packages), others, source);
+    },
+    describe: (values) => `with Patroni ${formatAnyOf(values)}`,
+  },
+  {
+    option: '--running etcd=VERSION',
+    guess: { subjects: ['etcd-release'], subject: "etcd's release" },
+    listValues: ({ source }) => listReleases('etcd', '3.5', source.releases?.etcd ? [] : ['3.6.4'], source),
+    describe: (values) => `with etcd ${formatAnyOf(values)}`,
+  },
 ];
+
+function listReleases(
+  program: 'patroni' | 'etcd',
+  ofTwin: string,
+  others: readonly string[],
+  source: Source,
+): ReturnType<Unknown['listValues']> {
+  const state = (value: string): Source => ({ ...source, releases: { ...source.releases, [program]: value } });
+  return [
+    { value: ofTwin, source },
+    ...others.filter((one) => one !== ofTwin).map((value) => ({ value, source: state(value) })),
+  ];
+}
 
 type Program = TableHost['programs'][number];
 

@@ -1,4 +1,4 @@
-import { findDcs } from '../../../cluster/components/dcs-models.js';
+import { DCS_OF_PODS, findDcs } from '../../../cluster/components/dcs-models.js';
 import { parameterOf } from '../../../cluster/components/pgbouncer/config-file.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { LOOPBACK } from '../../../cluster/source/addresses.js';
@@ -13,6 +13,7 @@ import { findInventoryAddress } from '../../programs/patroni/layout/coverage.js'
 import { findSourceHost } from '../../shared-machines.js';
 import type { ImportedStack } from '../import-stack.js';
 import { VIRTUAL_IP_KEY } from '../../../cluster/source/stated-cluster.js';
+import type { HostFacts } from '../../../cluster/source/host-facts.js';
 
 /** What the table is made of. A stack file has no `imported`, and so none of the user's names but those of the nodes. */
 interface Understood {
@@ -27,13 +28,25 @@ type Aliases = NonNullable<ClusterTable['aliases']>;
 
 export function tabulateImport(imported: ImportedStack): ClusterTable {
   const { deployment, stack, members } = imported;
-  return tabulate({
+  const table = tabulate({
     deployment,
     imported,
     topology: deployment.nodes.topology,
     changes: stack.changes ?? [],
     nameNode: (node) => nameMember(node, members),
   });
+  const services = imported.source.hosts?.services;
+  return services ? showPods(table, services) : table;
+}
+
+/** The twin has etcd and a list of nodes, where the user's pods have the API of Kubernetes and its Services. */
+function showPods(table: ClusterTable, { write, read }: NonNullable<HostFacts['services']>): ClusterTable {
+  const pods = table.hosts.filter(({ programs }) => programs.some(({ program }) => program === 'patroni'));
+  const hosts = [...pods, { name: 'DCS', programs: [{ program: DCS_OF_PODS, id: 'dcs1' }] }];
+  if (!write || !read) return { ...table, hosts, writes: { ...table.writes, isGuess: true } };
+  const through = ({ name, port }: typeof write): RouteHop[] => [{ program: `Service ${name}`, port }];
+  const reads: TableRoute = { hops: through(read), to: read.name === write.name ? 'leader' : 'replicas' };
+  return { hosts, writes: { hops: through(write), to: 'leader' }, reads };
 }
 
 export function tabulate(understood: Understood): ClusterTable {

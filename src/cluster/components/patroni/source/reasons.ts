@@ -11,7 +11,9 @@ export function leaveUntested(affects: ClusterPart, why: string): Reason {
   return { why: `left out: ${why}`, kind: 'left-out', affects };
 }
 
-export const PREMISE = { kind: 'premise' } as const;
+export const BY_DEFAULT = { kind: 'default' } as const;
+/** The twin has logins or certificates of its own in their place, which reports list. */
+export const OWN_CREDENTIALS = { kind: 'stand-in', routine: false } as const;
 export const OWN: Reason = omit('stand-in', 'the stack has its own');
 export const OFF: Reason = omit('equivalent', 'it is switched off');
 export const SET_BY_PATRONI: Reason = omit('equivalent', 'Patroni sets it');

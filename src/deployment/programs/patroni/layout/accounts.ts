@@ -43,7 +43,7 @@ export class Accounts {
     );
     if (passwords[0] === undefined && (role === 'rest' || !lacksPassword(file, role)))
       this.findings.assume('passwords that the files lack', 'the right ones come from the environment', {
-        kind: 'premise',
+        kind: 'default',
         option: '--env-file FILE',
       });
     return { user, password: this.standIns.numberOf('password', passwords.find(Boolean) ?? `\0${user}`) };

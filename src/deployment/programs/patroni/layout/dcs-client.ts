@@ -6,7 +6,7 @@ import { placeholderIn } from '../../../../cluster/source/placeholders.js';
 import { isLocal, LOOPBACK, parseEndpoints } from '../../../../cluster/source/addresses.js';
 import type { NodeContext } from './context.js';
 import type { DcsMembers } from './dcs-members.js';
-import { PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
+import { OWN_CREDENTIALS } from '../../../../cluster/components/patroni/source/reasons.js';
 
 const API_OF: Readonly<Record<string, 2 | 3>> = { etcd: 2, etcd3: 3 };
 
@@ -28,7 +28,8 @@ export function takeDcsClient(
   locate('dcsClient', file.place(name));
   if (!hasEtcdFiles) {
     findings.assume("etcd's v2 API", 'it is on, which requires enable-v2 since etcd 3.4', {
-      kind: 'premise',
+      kind: 'guess',
+      guess: 'etcd-release',
       option: '--etcd FILE',
     });
     return { api };
@@ -36,7 +37,7 @@ export function takeDcsClient(
   const section = file.section(name);
   const { url, hosts, host, proxy, cert, use_proxies: usesProxies, username } = section.values;
   if (isTruthy(username))
-    section.note('username', { why: "assumed: etcd accepts this login; the twin's asks for none", ...PREMISE });
+    section.note('username', { why: "assumed: etcd accepts this login; the twin's asks for none", ...OWN_CREDENTIALS });
   const scheme = dcsSchemeOf(section.values);
   const viaLoopback = listOf(url ?? hosts ?? host).some((one) => parseEndpoints(one).some((own) => isLocal(own.host)));
   return {

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { DCS_MODELS } from '../../../../cluster/components/dcs-models.js';
+import { DCS_MODELS, DCS_OF_PODS } from '../../../../cluster/components/dcs-models.js';
 import { listOf, usedDcsSection } from '../../../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../../../cluster/components/patroni/values.js';
 import { USUAL_PORTS } from '../../../../cluster/components/usual-ports.js';
@@ -11,7 +11,7 @@ import { isLocal, isSameHost, LOOPBACK, parseEndpoints, type Endpoint } from '..
 import type { Machine } from '../../../machines.js';
 import type { StatedHosts } from '../../../stated-hosts.js';
 import type { Network } from '../../../network.js';
-import { PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
+import { BY_DEFAULT } from '../../../../cluster/components/patroni/source/reasons.js';
 
 /** A member of the DCS. `beside` is the node on whose host it runs. */
 interface Member extends Endpoint {
@@ -99,13 +99,17 @@ export function takeDcsMembers(
     });
   const [name] = network.machines.flatMap((one) => dcsName(one) ?? []);
   const hint = name?.startsWith('etcd') && { option: '--etcd FILE' };
-  if (!isDeclared && longest < 2 && name !== undefined) {
+  if (!isDeclared && longest < 2 && name !== undefined && name !== DCS_OF_PODS) {
     // Where each of three nodes lists a member of its own, the lists tell them all.
     const isCopied =
       found[0]?.host !== LOOPBACK && found.some(({ host, beside }) => host === LOOPBACK && !beside?.file);
     const guess = found.length < USUAL_SIZE || isCopied ? 'dcs-members' : undefined;
     if (!stated)
-      findings.assume('members of the DCS', `${size ?? USUAL_SIZE}`, { ...PREMISE, ...hint, ...(guess && { guess }) });
+      findings.assume('members of the DCS', `${size ?? USUAL_SIZE}`, {
+        ...BY_DEFAULT,
+        ...hint,
+        ...(guess && { kind: 'guess', guess }),
+      });
   }
   const place = declared?.place ?? listings[0]?.place;
   if (place) for (const setting of ['dcsNodes', 'sharedHosts']) standIns.locate(setting, place);
@@ -118,8 +122,8 @@ export function takeDcsMembers(
   );
   if (!stated && unplaced.some(({ host }) => isIP(host) === 0 || !network.machines.every(hasIp)))
     findings.assume('hosts of the DCS', 'its own, where a member has neither the address nor the name of a node', {
-      ...PREMISE,
-      ...(!unplaced.every(({ host }) => isOwnHost(host)) && { guess: 'dcs-hosts' }),
+      ...BY_DEFAULT,
+      ...(!unplaced.every(({ host }) => isOwnHost(host)) && { kind: 'guess', guess: 'dcs-hosts' }),
     });
   const listed = new Map<string, Address[]>();
   for (const listing of listings.filter(({ key }) => key !== RAFT)) {
@@ -186,7 +190,11 @@ function listingOf(machine: Machine, network: Network): Listing | undefined {
     if (key === 'hosts')
       section.note(
         key,
-        { why: 'assumed: it names the members of the DCS once it is filled in', ...PREMISE, option: '--env-file FILE' },
+        {
+          why: 'assumed: it names the members of the DCS once it is filled in',
+          ...BY_DEFAULT,
+          option: '--env-file FILE',
+        },
         placeholder,
       );
     return undefined;

@@ -8,7 +8,7 @@ import { SLOT_KEYS } from '../../../../cluster/components/patroni/ignored.js';
 import { isLocal, parseHost } from '../../../../cluster/source/addresses.js';
 import { readArchiveCommand } from './archive-command.js';
 import { parameterIn, sectionWith, type NodeContext } from './context.js';
-import { PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
+import { BY_DEFAULT } from '../../../../cluster/components/patroni/source/reasons.js';
 
 /** What depends on a failover, for the rules that follow it through one. What the files cannot tell is assumed. */
 
@@ -26,7 +26,7 @@ export function takeVerifyClient({ file, findings, locate }: NodeContext): NodeL
     findings.assume(
       'restapi.verify_client: required',
       "each check of the REST API outside HAProxy, such as Consul's or a script's, shows a client certificate",
-      PREMISE,
+      BY_DEFAULT,
     );
   return { verifyClient };
 }
@@ -70,13 +70,13 @@ function useOf(written: Written, use: 'push' | 'restore', context: NodeContext):
   findings.assume(
     'the WAL archive',
     'it really gets the WAL, is not stored on a member, and every node reaches it; its commands do not show this',
-    PREMISE,
+    BY_DEFAULT,
   );
   if (use === 'restore' && fatalHosts.length > 0)
     findings.assume(
       'the host of restore_command',
       'it is up during a failover; if not, ssh exits with 255, and a code above 125 stops PostgreSQL',
-      PREMISE,
+      BY_DEFAULT,
     );
   return undefined;
 }
@@ -113,12 +113,12 @@ export function takeLogicalSlots(
   if (valueOf('wal_level', { ...context, file: undefined }) === 'logical') {
     const isNamed = slots.length + ignoredLogicalSlots(dynamic.values['ignore_slots']).length > 0;
     const isSynced = parseBoolean(valueOf('sync_replication_slots')) === true;
-    if (slotLibrary === 'copies') findings.assume('logical slots', 'pg_failover_slots copies each', PREMISE);
+    if (slotLibrary === 'copies') findings.assume('logical slots', 'pg_failover_slots copies each', BY_DEFAULT);
     else if (isSynced || isNamed || !slotLibrary)
       findings.assume(
         'logical slots',
         assumedSlots(isSynced, isNamed),
-        wal ? { kind: 'assumed', affects: 'rejoin', name: 'logical-slots', option: '--dsn URL' } : PREMISE,
+        wal ? { kind: 'assumed', affects: 'rejoin', name: 'logical-slots', option: '--dsn URL' } : BY_DEFAULT,
       );
   }
   return { logicalSlots: slots.length > 0 ? slots : undefined, slotLibrary };

@@ -10,7 +10,7 @@ import { hasUnseenSettings, initdbOptions, parameterIn, sectionWith, type NodeCo
 import { hostsCovered, mirrored, type Coverage } from './coverage.js';
 import { parseHbaLine, withoutQuotes, type HbaLine } from './hba-line.js';
 import { compareHbaLists } from './hba-lists.js';
-import { PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
+import { BY_DEFAULT } from '../../../../cluster/components/patroni/source/reasons.js';
 
 type Hba = Pick<NonNullable<NodeLayout['postgres']>, 'hba' | 'hbaFrom'>;
 type Assume = (what: string) => void;
@@ -32,14 +32,14 @@ export function takeHba(context: NodeContext): Hba {
     findings.assume(
       'pg_hba.conf',
       'it lets the nodes replicate and rewind; the sources do not have all of its lines',
-      PREMISE,
+      BY_DEFAULT,
     );
     return {};
   }
   if (source.from === 'bootstrap')
-    findings.assume('later edits of pg_hba.conf', 'none since bootstrap.pg_hba', PREMISE);
+    findings.assume('later edits of pg_hba.conf', 'none since bootstrap.pg_hba', BY_DEFAULT);
   locate('postgres.hba', source.place);
-  const assume: Assume = (what) => findings.assume('pg_hba', what, PREMISE);
+  const assume: Assume = (what) => findings.assume('pg_hba', what, BY_DEFAULT);
   const hba: HbaRule[] = [];
   const { disputed, isRepeat } = compareHbaLists(
     context,
@@ -180,7 +180,15 @@ function methodOf({ type, method, options, users }: HbaLine, context: NodeContex
   if (options.some((one) => one.startsWith('clientcert='))) assume('the nodes have the certificates that it asks for');
   if (method === 'trust' || method === 'reject') return method;
   if (method === 'scram-sha-256' && parameterIn(context, 'password_encryption')?.value === 'md5')
-    assume('the passwords are stored for scram-sha-256, although password_encryption is md5');
+    context.findings.assume(
+      'pg_hba',
+      'the passwords are stored for scram-sha-256, although password_encryption is md5',
+      {
+        kind: 'assumed',
+        affects: 'promotion',
+        name: 'password_encryption',
+      },
+    );
   if (method === 'peer') assumeSystemUser(users, context, assume);
   if (/^(md5|scram-sha-256|password)$/.test(method)) return 'password';
   if (type === 'local' && /^(peer|ident)$/.test(method) && options.length === 0) return 'peer';

@@ -96,7 +96,7 @@ export function settleLogins(layout: Layout, context: NodeContext): void {
       });
     else if (used.length > 0 || !layout.nodes[node]?.postgres?.hba)
       context.findings.assume('passwords that the files lack', 'the right ones come from the environment', {
-        kind: 'premise',
+        kind: 'default',
         option: '--env-file FILE',
       });
   }

@@ -11,8 +11,8 @@ import { parameterIn, sectionWith, type NodeContext } from './context.js';
 import { hostsCovered, mirrored } from './coverage.js';
 import { takeArchive, takeVerifyClient } from './dependencies.js';
 import { takeHba } from './hba.js';
-import { SECTION_OF, type ServiceName } from '../../../machines.js';
-import { PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
+import { hasOtherPort, SECTION_OF, type ServiceName } from '../../../machines.js';
+import { BY_DEFAULT } from '../../../../cluster/components/patroni/source/reasons.js';
 
 type Rest = NonNullable<NodeLayout['rest']>;
 type Postgres = NonNullable<NodeLayout['postgres']>;
@@ -65,10 +65,14 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
       affects: 'promotion',
     });
   else if (!announces)
-    findings.assume('connect_address', 'each node announces its own', { kind: 'premise', option: '--env-file FILE' });
+    findings.assume('connect_address', 'each node announces its own', { kind: 'default', option: '--env-file FILE' });
   const isForwarded = network.isForwarded(machine, service);
-  if (isForwarded)
-    section.note('connect_address', { why: 'assumed: it is forwarded to the address and port of listen', ...PREMISE });
+  // Another address is an edge of the graph. A running node has shown that it is reached.
+  if (isForwarded && hasOtherPort(machine, service))
+    section.note('connect_address', {
+      why: 'assumed: its port is forwarded to that of listen',
+      ...(machine.onHost ? { kind: 'equivalent', routine: false } : { kind: 'assumed', name: 'forwarded-port' }),
+    });
   const listens = machine[service].listens.map(({ host }) => {
     if (isWildcard(host) || network.isTrial) return 'all';
     if (network.virtualIps.includes(host))
@@ -138,7 +142,11 @@ function accessOf(file: Section, { machine, owner, network, accounts, findings, 
   const hosts = listOf(allowlist).flatMap((entry) => {
     const covered = hostsCovered(entry, owner, network);
     if (covered.maybe.length > 0)
-      findings.assume('restapi.allowlist', 'it admits the nodes, where the files do not show their addresses', PREMISE);
+      findings.assume(
+        'restapi.allowlist',
+        'it admits the nodes, where the files do not show their addresses',
+        BY_DEFAULT,
+      );
     const { sure, maybe } = mirrored(covered, owner.node, machine.node);
     return sure.length + maybe.length > 0 ? [...sure, ...maybe] : network.standIns.nameOf('nobody', entry);
   });

@@ -16,7 +16,7 @@ import { takeLogicalSlots } from './dependencies.js';
 import { INVENTED } from './coverage.js';
 import { takeNode } from './node.js';
 import { settleLogins } from './logins.js';
-import { omit, PREMISE } from '../../../../cluster/components/patroni/source/reasons.js';
+import { omit, BY_DEFAULT } from '../../../../cluster/components/patroni/source/reasons.js';
 
 interface LayoutSources {
   network: Network;
@@ -65,7 +65,7 @@ export function takeLayout(
       },
     ];
   });
-  if (network.isTrial) findings.assume('addresses of the loopback', 'a trial with all nodes on one host', PREMISE);
+  if (network.isTrial) findings.assume('addresses of the loopback', 'a trial with all nodes on one host', BY_DEFAULT);
   const { pause, standby_cluster: standby } = readDynamicConfig(dynamic.values);
   if (pause) standIns.locate('paused', dynamic.place('pause'));
   if (standby) standIns.locate('isStandbyCluster', dynamic.place('standby_cluster'));

@@ -1,0 +1,1 @@
+patroni-restart: a supervisor restarts it at once
