@@ -5,7 +5,7 @@ import { blameIgnoredSetting, checkRemedies, formatRemedies, splitRemedies } fro
 import type { Shown } from './cause/show-outage.js';
 import { describeTimeSpent, formatTimeSpent } from './cause/time-spent.js';
 import { durationOf, overlapMs } from '../../core/interval.js';
-import { formatDuration } from '../../core/units.js';
+import { labelState } from './cause/describe-state.js';
 import { sentence } from '../../core/words.js';
 import { hasTag } from '../checks/index.js';
 import type { BugOfRun } from './known-bugs.js';
@@ -91,7 +91,7 @@ function describeShown({ timeSpent, state }: Shown = {}): string[] {
   const rows = state?.rows.map(({ of, text }) => `${of}: ${text}.`);
   return [
     ...(times ? [`Where the time went: ${times.join('; ')}.`] : []),
-    ...(state && rows && !state.isAside ? [`At ${formatDuration(state.afterMs)}, ${rows.join(' ')}`] : []),
+    ...(state && rows && !state.isAside ? [`${labelState(state)}, ${rows.join(' ')}`] : []),
   ];
 }
 

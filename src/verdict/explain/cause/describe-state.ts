@@ -18,7 +18,7 @@ import { listFailedWrites } from '../../measure/outage/write-outage.js';
 
 /** The state at one moment of an outage, as run.json has it. */
 export interface SeenState {
-  /** Since the fault. */
+  /** Since the first fault; negative for a step that failed before it. */
   afterMs: number;
   /** The finding or the timers have the reason. Texts of one line do without this state. */
   isAside?: true;
@@ -63,7 +63,7 @@ export function describeState(state: State): SeenState {
     ['in force', describeFaults(state), true],
   ];
   return {
-    afterMs: Math.max(0, Math.round(atMs - findFaultMs(facts))),
+    afterMs: Math.round(atMs - findFaultMs(facts)),
     rows: rows.flatMap(([of, text, isMinor]) => (text ? { of, text, ...(isMinor && { isMinor }) } : [])),
   };
 }
@@ -272,4 +272,9 @@ function describeFaults({ faults, facts: { steps }, atMs }: State): string {
     },
   );
   return [...ofFaults, ...clauses].join('; ');
+}
+
+/** "At 10.0 s", or "At −3.70 s". */
+export function labelState({ afterMs }: Pick<SeenState, 'afterMs'>): string {
+  return `At ${formatDuration(afterMs).replace('-', '−')}`;
 }

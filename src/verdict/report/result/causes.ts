@@ -1,12 +1,11 @@
 import type { FixAdvice } from '../../../scenario/file/files-say.js';
 import { sentence } from '../../../core/words.js';
-import type { SeenState } from '../../explain/cause/describe-state.js';
+import { labelState, type SeenState } from '../../explain/cause/describe-state.js';
 import type { Cause } from '../../explain/explain-cause.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { isDoubt, tellingCheck } from '../../checks/verdict.js';
 import { decisionsExcerpt, listLinesBesideCause } from '../decisions.js';
 import { describeTimeSpent, formatTimeSpent } from '../../explain/cause/time-spent.js';
-import { formatDuration } from '../../../core/units.js';
 import { isFarBelowRequest } from '../../measure/rejoin/background-rate.js';
 import type { Row } from '../document/model.js';
 import { wasPromotedAgain } from '../format.js';
@@ -82,7 +81,7 @@ function showsSameCluster(...states: (SeenState | undefined)[]): boolean {
 
 function drawState(state: SeenState | undefined, { hasWholeState }: Room): Row {
   const rows = state?.rows.filter(({ isMinor }) => hasWholeState || !isMinor).map(({ of, text }): Row => [of, text]);
-  return [`At ${formatDuration(state?.afterMs ?? 0)}`, rows && { rows }];
+  return [labelState(state ?? { afterMs: 0 }), rows && { rows }];
 }
 
 /** Where room is short, only the first fix is shown in full, and what would prevent the harm only by its name. */
