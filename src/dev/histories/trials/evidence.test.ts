@@ -3,6 +3,7 @@ import { scenarioSchema } from '../../../scenario/file/schema.js';
 import { hasFailedAlready } from '../../../verdict/checks/failed-already.js';
 import { isExplainedByMachine } from '../../../verdict/checks/turning-doubts.js';
 import { judge } from '../../../verdict/judge/judge.js';
+import { formatResult } from '../../../verdict/report/result/result.js';
 import { readStoredRun } from '../stored-run.js';
 
 function load(name: string) {
@@ -28,7 +29,7 @@ it('fails a cluster whose Patroni cannot log in, quotes the refusal, and does no
   );
 });
 
-it.for(['superuser-password', 'replication-password'])(
+it.for(['superuser-password', 'replication-password', 'start-fails'])(
   'ends the wait in %s, but only once its error has lasted',
   (name) => {
     const { scenario, events } = load(`trials/${name}`);
@@ -75,4 +76,14 @@ it('advises the repair of a replica whose WAL is gone before the prevention, unl
     );
   expect(listFixes(false)).toEqual([expect.stringContaining('reinit'), expect.stringContaining('use_slots')]);
   expect(listFixes(true)).toEqual([expect.stringContaining('use_slots')]);
+});
+
+it('shows a state once if two checks have failed in it, and twice if the cluster differed', () => {
+  const result = replay('trials/start-fails');
+  const [cause] = result.causes;
+  const countStates = (state): number =>
+    formatResult({ ...result, causes: [cause, { ...cause, state }] }, {}, { width: 80, color: false }).match(/^At /gm)
+      .length;
+  const other = { afterMs: 1000, rows: [{ of: 'leader key', text: 'none' }] };
+  expect([{ ...cause.state, afterMs: 1000 }, other].map(countStates)).toEqual([1, 2]);
 });

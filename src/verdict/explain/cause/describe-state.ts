@@ -137,9 +137,10 @@ function hasStoppedReplay({ facts, atMs }: State, node: string): boolean {
 function describeNodes(state: State): Rows {
   const { facts, holder, use, isOfAllNodes } = state;
   const nodes = holder && use === 'write' && !isOfAllNodes ? [holder] : facts.patroniNodes;
-  return [...Map.groupBy(nodes, (node) => describeNode(state, node))].map(([text, same]) =>
-    joinNames(same, 'nodes', text),
-  );
+  return [...Map.groupBy(nodes, (node) => describeNode(state, node))].map(([text, same]) => {
+    const hasVerb = Object.values(ANSWERS).some((answer) => text.startsWith(answer));
+    return joinNames(same, 'nodes', same.length > 1 && hasVerb ? `each ${text}` : text);
+  });
 }
 
 function describeNode(state: State, node: string): string {

@@ -100,7 +100,11 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
     score: scoreLine(facts, line, misses) * (firsts.has(line) ? BEGINS_BURST : 1),
   }));
   const told = fingerprintError(cause);
-  const isInCause = ({ message }: NewLine): boolean => told.includes(`${fingerprintError(message)}”`);
+  const isTold = (message: string): boolean => told.includes(`${fingerprintError(message)}”`);
+  // A pooler logs the error that it gives its clients, within words of its own.
+  const ofClients = [...new Set(facts.unacknowledged.flatMap(({ message }) => message ?? []))].filter(isTold);
+  const isInCause = ({ message }: NewLine): boolean =>
+    isTold(message) || ofClients.some((one) => message.includes(one));
   const best = pickLines(dropWeak(candidates, isInCause));
   // An error may also begin after the miss, or be repeated only then.
   const lastMs = phaseStart(facts.phases, 'tear-down') ?? facts.endMs;
