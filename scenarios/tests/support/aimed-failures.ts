@@ -35,6 +35,6 @@ export const AIMED_FAILURES: readonly AimedFailure[] = [
   ]),
   killPatroniWith('watchdog', 'Restart=no', 'watchdog:\n  mode: required\n'),
   killPatroniWith('late-restart', 'KillMode=mixed\nRestartSec=22'),
-  ...listOn('two-synchronous', ['replica-kill', 'replica-network-loss']),
+  ...listOn('two-synchronous', ['replica-kill', 'replica-network-loss', 'replicas-dcs-cut']),
   ...listOn('three-sites', ['leader-site-loss', 'other-site-loss']),
 ];
