@@ -29,7 +29,7 @@ import { printFileList } from './file-list.js';
 import { checkOutputs, listenerOf, endAudit } from './output.js';
 import { findSubstitutes } from '../../deployment/input/substitutes.js';
 import { provideReleases } from '../../deployment/input/provide-releases.js';
-import { checkOwnHaproxy } from '../../deployment/sources/check-own-haproxy.js';
+import { checkOwnFiles } from '../../deployment/sources/check-own-files.js';
 import type { ImportedStack } from '../../deployment/sources/import-stack.js';
 import { isDeepStrictEqual } from 'node:util';
 import type { Packages } from '../../core/packages.js';
@@ -57,7 +57,7 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
     kept.substitutes = usesEngine ? await findSubstitutes(exact.twin, stack, provide) : hoped;
     if (!isDeepStrictEqual(kept.substitutes, hoped)) input = await readInput(reading);
   }
-  if (input.imported) await checkProxyFiles(input.imported, input.stack, usesEngine);
+  if (input.imported) await checkUserFiles(input.imported, input.stack, usesEngine);
   const fitted = usesEngine ? await fittedToEngine(input) : input;
   const names = listUntestedParts(fitted).map(({ name }) => name);
   if (options.resume === undefined) kept.accepted = await readAcceptances(options, names);
@@ -83,13 +83,13 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
   return endAudit(audit, failure, { ...options, report, resume: resumeCommand('audit', shownPath(store.path)) });
 }
 
-/** Has HAProxy check the user's files. What it cannot check becomes an assumption of the result. */
-async function checkProxyFiles(imported: ImportedStack, twin: Stack, mayBuild: boolean): Promise<void> {
-  for (const { file, why } of await checkOwnHaproxy(imported, twin, mayBuild ? log : undefined)) {
+/** Has the real programs check the user's files. What they cannot check becomes an assumption of the result. */
+async function checkUserFiles(imported: ImportedStack, twin: Stack, mayBuild: boolean): Promise<void> {
+  for (const { program, file, why } of await checkOwnFiles(imported, twin, mayBuild ? log : undefined)) {
     log(why);
     imported.stack.changes = [
       ...(imported.stack.changes ?? []),
-      { at: 'not known', was: file, why: `assumed: HAProxy starts with it; ${why}`, kind: 'default' },
+      { at: 'not known', was: file, why: `assumed: ${program} starts with it; ${why}`, kind: 'default' },
     ];
   }
 }

@@ -16,7 +16,8 @@ import type { Input, Stack } from './input.js';
 import { listPlaces } from './list-places.js';
 import { omitFile, refuseDrafts } from './refuse-drafts.js';
 import { findSubstitutes, type Provide } from './substitutes.js';
-import { checkOwnHaproxy, chooseReleases } from '../sources/check-own-haproxy.js';
+import { checkOwnFiles } from '../sources/check-own-files.js';
+import { chooseReleases } from '../sources/check-own-haproxy.js';
 
 export interface ReadOptions {
   /** The command's other options, which may choose the releases. */
@@ -25,7 +26,7 @@ export interface ReadOptions {
   log: (line: string) => void;
   /** If it is set, nothing is fetched or built, and this is called instead. Each release then counts as available. */
   defer?: (() => void) | undefined;
-  /** Checks the import, and may refuse it. By default, HAProxy checks the user's files. */
+  /** Checks the import, and may refuse it. By default, Patroni and HAProxy check the user's files. */
   check?: ((imported: ImportedStack, stack: Stack) => Promise<void>) | undefined;
   /** Reads on behind a refusal, only to learn the next questions. */
   lookahead?: Lookahead | undefined;
@@ -75,7 +76,7 @@ export async function readConfig(
   if (options.check) await options.check(imported, stack);
   else if (!lookahead) {
     const { defer, log } = options;
-    const unchecked = await checkOwnHaproxy(imported, chooseReleases(stack, options.chosen), defer ? undefined : log);
+    const unchecked = await checkOwnFiles(imported, chooseReleases(stack, options.chosen), defer ? undefined : log);
     for (const { why } of unchecked) (defer ?? log)(why);
   }
   const places = listPlaces(imported, stack);

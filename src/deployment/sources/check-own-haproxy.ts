@@ -1,38 +1,23 @@
-import { spawnSync } from 'node:child_process';
 import { basename } from 'node:path';
 import { variablesOf } from '../../cluster/source/env-file.js';
 import type { Launch } from '../../cluster/source/source.js';
 import { packagesOf, type WrittenPackages } from '../../cluster/topology/packages.js';
-import { firstLine, UsageError } from '../../core/errors.js';
-import { DEFAULT_SUITE, type Suite } from '../../core/packages.js';
-import { findProgram } from '../../core/programs.js';
+import { UsageError } from '../../core/errors.js';
+import { DEFAULT_SUITE } from '../../core/packages.js';
 import { shellQuoted } from '../../core/shell.js';
-import { timeout } from '../../core/timeouts.js';
-import { newRunOwner, PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL, runLabelOf } from '../../infra/docker/labels.js';
-import { contentHash, imageName, suiteOfImage, tagOf } from '../../infra/images/build-context.js';
+import { suiteOfImage } from '../../infra/images/build-context.js';
 import { checkedPath, listUnendedFiles, sortAlerts } from '../programs/haproxy/alerts.js';
 import type { HaproxySource } from '../programs/haproxy/source.js';
+import { askImage, type Answer, type Unchecked } from './ask-image.js';
 import type { ImportedStack } from './import-stack.js';
-
-/** Why HAProxy's word on a configuration is missing, or may not be that of the user's release. */
-export interface Unchecked {
-  file: string;
-  why: string;
-}
 
 interface Proxy {
   launch: Launch;
   source: HaproxySource;
 }
 
-interface Answer {
-  said: string;
-  failure?: string;
-}
-
 const MOST_ROUNDS = 5;
 const MOST_SHOWN = 10;
-const ENDED = /^checked$/m;
 
 /**
  * Has HAProxy check the user's files byte for byte, in a container without a network. Files of running hosts are not
@@ -54,8 +39,8 @@ export async function checkOwnHaproxy(
     const file = proxy.source.files.map(({ path }) => basename(path)).join(', ');
     const notes = mayBeRewritten
       ? [`HAProxy has not checked ${file}: a command may change it before HAProxy starts`]
-      : await checkFiles(proxy, file, (script) => askHaproxy(script, suite, logBuild));
-    unchecked.push(...notes.map((why) => ({ file, why })));
+      : await checkFiles(proxy, file, (script) => askImage(script, { target: 'haproxy', suite }, logBuild));
+    unchecked.push(...notes.map((why) => ({ program: 'HAProxy', file, why })));
   }
   return unchecked;
 }
@@ -96,7 +81,7 @@ function describeRefusal(heading: string, refusals: readonly string[], { reading
   });
 }
 
-/** The script goes to the container's input, since files and variables hold secrets. `-dr` lets unknown names pass. */
+/** `-dr` lets unknown names pass. */
 function writeScript({ launch, source: { files } }: Proxy, skipped: ReadonlySet<number>): string {
   // Only the tool that renders a text knows how it ends.
   const contents = files.map(({ text, bytes = Buffer.from(`${text}\n`) }, index) => {
@@ -117,43 +102,5 @@ function writeScript({ launch, source: { files } }: Proxy, skipped: ReadonlySet<
     ...contents.map((bytes, index) => `echo ${bytes.toString('base64')} | base64 -d > ${checkedPath(index)}`),
     'haproxy -v',
     `${command.map(shellQuoted).join(' ')} </dev/null 2>&1 || [ $? = 1 ]`,
-    'echo checked\n',
   ].join('\n');
-}
-
-/** Uses the docker command, since loading dockerode or execa would take longer than the check. */
-async function askHaproxy(
-  script: string,
-  suite: Suite,
-  logBuild: ((line: string) => void) | undefined,
-  image = imageName('haproxy', tagOf(contentHash(undefined, suite))),
-): Promise<Answer> {
-  const labels = { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runLabelOf(newRunOwner(false)), [ROLE_LABEL]: 'helper' };
-  const { stdout, stderr, error } = spawnSync(
-    findProgram('docker') ?? 'docker',
-    [
-      ...['run', '--rm', '--interactive', '--pull=never', '--network=none', '--cap-drop=ALL', '--log-driver=none'],
-      ...Object.entries(labels).map(([name, value]) => `--label=${name}=${value}`),
-      ...['--entrypoint=bash', image, '-s'],
-    ],
-    { input: script, encoding: 'utf8', maxBuffer: 2 ** 26, timeout: timeout('helperContainer') },
-  );
-  const { code } = (error ?? {}) as NodeJS.ErrnoException;
-  const fail = (failure: string): Answer => ({ said: '', failure });
-  if (code === 'ETIMEDOUT') return fail('the Docker engine does not answer');
-  // Without an engine, the command ends before it has read the script.
-  if (code !== undefined && code !== 'EPIPE') return fail(`the docker command cannot be run (${code})`);
-  if (ENDED.test(stdout)) return { said: stdout };
-  if (/cannot connect|failed to connect/i.test(stderr)) return fail('no Docker engine answers');
-  if (!/no such image|image not known/i.test(stderr))
-    return fail(firstLine(stderr.replace(/^docker: /, '')) || 'it ended without an answer');
-  if (!logBuild) return fail('its image is not built; a run builds it, and checks the file');
-  return askHaproxy(script, suite, undefined, await buildImage(suite, logBuild));
-}
-
-async function buildImage(suite: Suite, log: (line: string) => void): Promise<string> {
-  const { connectEngine } = await import('../../infra/docker/engine.js');
-  const { stackImages } = await import('../../infra/setup/stack-images.js');
-  const needs = { composeFiles: [], packages: packagesOf({ suite }) };
-  return (await stackImages(await connectEngine(), needs, { targets: ['haproxy'], log })).names.haproxy;
 }

@@ -9,21 +9,21 @@ import { shortPlace } from '../programs/haproxy/files.js';
 import { findInstances } from '../programs/haproxy/load.js';
 import { checkHaproxy } from './check-haproxy.js';
 import type { ImportedStack } from './import-stack.js';
-import { checkOwnHaproxy } from './check-own-haproxy.js';
+import { checkOwnFiles } from './check-own-files.js';
 import { DEFAULT_SUITE } from '../../core/packages.js';
 import { findImages } from '../../infra/images/images.js';
 
 /**
- * Has HAProxy check the user's own files of an import, and then those of the twin. Returns what it could not check.
+ * Has the user's own files of an import checked, and then HAProxy's of the twin. Returns what was not checked.
  * A missing image is built only with `logBuild`.
- * @throws as checkOwnHaproxy, checkHaproxy and stackImages
+ * @throws as checkOwnFiles, checkHaproxy and stackImages
  */
 export async function checkProxies(
   imported: ImportedStack,
   stack: WrittenPackages,
   logBuild?: (line: string) => void,
 ): Promise<string[]> {
-  const unchecked = await checkOwnHaproxy(imported, stack, logBuild);
+  const unchecked = await checkOwnFiles(imported, stack, logBuild);
   const notes = unchecked.map(({ why }) => why);
   const proxies = findInstances(imported.deployment.haproxy).flatMap(({ config }) => config.placed ?? []);
   // The twin's other programs play no part in this check, and their images take minutes to build.

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
+import { Findings } from '../../source/section.js';
 import { parsePatroniYaml, tryPyYaml } from './pyyaml.js';
+import { mergedSection } from './source/source.js';
 
 // scenarios/tests/subjects/readers/patroni-loader.test.ts compares such texts with Patroni's own loader.
 
@@ -32,4 +34,13 @@ it.each([
   ['? a\n: 1', 1],
 ])('accepts %j', (text, a) => {
   expect(parsePatroniYaml('p.yml', text).value).toEqual({ a });
+});
+
+it("refuses a file with only comments in a node's directory", () => {
+  const files = ['name: db1\n', '# later\n'].map((text, index) => ({
+    path: `${index}.yml`,
+    text,
+    bytes: Buffer.from(text),
+  }));
+  expect(() => mergedSection(files, [], new Findings())).toThrow(/^1\.yml:1:1: /);
 });

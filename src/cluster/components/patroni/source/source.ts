@@ -4,6 +4,7 @@ import { parsePatroniYaml } from '../pyyaml.js';
 import { scalarText, sectionOf } from '../values.js';
 import { UsageError } from '../../../../core/errors.js';
 import { encodingError, REPLACEMENT } from '../../../../core/user-text.js';
+import { isMapping } from '../../../topology/pass-through-settings.js';
 import { variablesOf, type EnvEntry } from '../../../source/env-file.js';
 import { PATRONI_FILE, refuseForeignFile, adviseOnTemplate } from '../../../source/foreign-files.js';
 import { locateLine, type SourceFile } from '../../../source/source.js';
@@ -26,6 +27,9 @@ const UNKNOWN_LINE = /^ *\{\{[^{}\n]*\}\} *$/gm;
 /** The files of one node as one configuration. A value stands in the last file that has it. */
 export function mergedSection(texts: readonly SourceFile[], env: readonly EnvEntry[], findings: Findings): Section {
   const files = texts.map((text) => fileSection(text, env, findings));
+  // Patroni ends on such a file, even beside others in its directory.
+  const empty = texts.find((file) => file.bytes && !isMapping(parse(file, env).value));
+  if (empty) throw new UsageError(`${empty.path}:1:1: expected settings of Patroni, got a file without any`, INVALID);
   const values = files.map((file) => file.values).reduce(patched, {});
   for (const file of files.filter(({ values: { name } }) => typeof name === 'string' && name !== values['name']))
     file.note('name', {
