@@ -143,9 +143,9 @@ function upgradeChange(stored: unknown): unknown {
 }
 
 /** Up to 0.17, defaults and guesses had one kind. */
-export function upgradePremise<Stored extends object>(change: Stored): Stored {
-  if (valueAt(change, ['kind']) !== 'premise') return change;
-  return { ...change, kind: valueAt(change, ['guess']) === undefined ? 'default' : 'guess' };
+function upgradePremise(change: Record<string, unknown>): unknown {
+  if (change['kind'] !== 'premise') return change;
+  return { ...change, kind: change['guess'] === undefined ? 'default' : 'guess' };
 }
 
 const CLOSED_LOOPBACK = new RegExp(`(?<start>\\bhost=127\\.0\\.0\\.1(?:,\\S+)? port=)${CLOSED_PORT}\\b`, 'g');

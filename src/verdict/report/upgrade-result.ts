@@ -1,6 +1,6 @@
 import { durationOf, longest, type Interval } from '../../core/interval.js';
 import { upgradeTarget } from '../../history/upgrade.js';
-import { isFilterRemark, toFilterChange, upgradePremise } from '../../scenario/file/upgrade.js';
+import { isFilterRemark, toFilterChange } from '../../scenario/file/upgrade.js';
 import { findBrokenPart } from '../explain/broken-part.js';
 import type { Decisions } from '../explain/decisions/decisions.js';
 import type { Excerpt } from '../explain/decisions/excerpt.js';
@@ -59,7 +59,6 @@ export function upgradeResult({ decisions, nodeNames, ...stored }: StoredResult)
     outages: upgradeOutages(stored),
     failovers: stored.failovers ?? listMainFailover(stored),
     ...(decisions && { decisions: upgradeDecisions(decisions, faults) }),
-    ...(stored.changes && { changes: stored.changes.map(upgradePremise) }),
   });
   return upgradeNodeNames(upgradeDrillResult(moveFilterRemark(result)), nodeNames);
 }

@@ -51,6 +51,7 @@ export const NONLOCAL_BIND = {
   kind: 'assumed',
   affects: 'way',
   name: 'ip_nonlocal_bind',
+  option: '--accept ip_nonlocal_bind=REASON',
 } as const;
 
 /** Such a bind takes an address that the host does not have. */
