@@ -143,3 +143,13 @@ it('hands a worker the side of each run, which a later run of the stored scenari
   put('stored.yaml', text);
   expect((await loadToRun('stored.yaml', {})).sideOf).toBeUndefined();
 });
+
+it("compares worst cases also in a user's scenario without a limit", async () => {
+  enterRepository();
+  edit('mine.yaml', 'fault: stop', 'fault: kill');
+  const planned = await plan('main', { scenarios: ['mine.yaml'] });
+  const [marked] = new ChangeRuns(planned, DEFAULT_OF_CHANGE, 'reports/changes/1').listJobs();
+  const [alone, side] = [planned.pairs[0].now, marked].map(({ scenario }) => judge(scenario, EVENTS).outages[0]);
+  expect(alone.worstMs).toBe(alone.measuredMs);
+  expect(side.worstMs).toBeGreaterThan(side.measuredMs);
+});
