@@ -28,7 +28,7 @@ import { endWith, errorOf, failureOf } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { checkWithPrograms, validateCommand } from '../scenarios/validate.js';
+import { checkReleases, checkWithPrograms, validateCommand } from '../scenarios/validate.js';
 import { log, logWhatFilesSay, progressOf } from './run-progress.js';
 import { prepareSelection, runOnMachine, type Selected } from './run-selection.js';
 import type { RunCommandOptions } from './run.js';
@@ -91,11 +91,13 @@ async function removeSummary(out: string): Promise<void> {
   if (existsSync(file)) await orRefuse(file, () => rm(file));
 }
 
-/** Only `validate` and a run find out that chosen releases do not exist, or cannot run a scenario. */
+/** Without a run, nothing else finds that a chosen release cannot run a scenario. @throws as checkReleases */
 async function hasUsableReleases(jobs: readonly FileJob[], stack: StackOptions): Promise<boolean> {
   const hasChosen = ({ scenario }: FileJob): boolean =>
     !scenario.userOptions?.hasReleasesOfFiles && (stack.suite ?? scenario.stack.versions) !== undefined;
-  if (!jobs.some(hasChosen)) return true;
+  const chosen = jobs.find(hasChosen)?.scenario;
+  if (!chosen) return true;
+  for (const warning of await checkReleases(chosen.name, chosen.stack)) log(warning);
   return (await validateCommand({ ...stack, files: jobs.map(({ file }) => file) })).exitCode === ExitCode.pass;
 }
 

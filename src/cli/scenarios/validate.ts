@@ -185,7 +185,7 @@ async function checkCluster(name: string, stack: Scenario['stack'], asksForRelea
 }
 
 /** Only PyPI and conda-forge know their releases. They are asked as a run asks them, which then finds the download. */
-async function checkReleases(name: string, stack: Scenario['stack']): Promise<string[]> {
+export async function checkReleases(name: string, stack: Scenario['stack']): Promise<string[]> {
   const warnings: string[] = [];
   for (const program of ['patroni', 'postgresql'] as const) {
     const release = findOrigin(stack, program);

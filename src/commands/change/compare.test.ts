@@ -32,6 +32,7 @@ it.each([
   ['longer timers within a tenth', [run(30)], [run(33)], 'pass same'],
   ['a short outage that grows by less than 2 s', [run(4)], [run(5.9)], 'pass same'],
   ['shorter timers', [run(30)], [run(20)], 'pass faster'],
+  ['a base that only load has slowed', [busy(4, 20)], [run(4)], 'pass same'],
   ['equal runs on a busy machine', [busy(30, 4)], [busy(30, 5)], 'pass same'],
   ['much longer timers on a busy machine', [busy(30, 4)], [busy(39, 3)], 'fail slower'],
   ['a slow promotion', [run(30)], [run(30, { workS: 6 })], 'inconclusive unclear, repeat'],

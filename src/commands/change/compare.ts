@@ -88,7 +88,7 @@ function compareOutages(
     allowed,
   });
   if (outcome !== 'none') return outcome === 'regression' ? 'slower' : 'unclear';
-  return (before.isEndless ? !now.isEndless : longerMs < -allowed) ? 'faster' : 'same';
+  return (before.isEndless ? !now.isEndless : Math.max(...ends) < -allowed) ? 'faster' : 'same';
 }
 
 /** Chance and load only add to a worst case, so the shortest of several is the truest. */

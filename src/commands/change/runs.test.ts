@@ -31,7 +31,12 @@ async function judgeEdits({ longerMs = 0, runCount = Infinity, scenarios = ['lea
   for (const job of runs.listJobs().slice(0, runCount)) {
     const judged = judge(job.scenario, EVENTS);
     const ms = job.scenario.sideOf?.isBase ? 0 : longerMs;
-    const outages = judged.outages.map((own) => ({ ...own, worstMs: own.worstMs + ms, floorMs: own.floorMs + ms }));
+    const outages = judged.outages.map((own) => ({
+      ...own,
+      measuredMs: own.measuredMs + ms,
+      worstMs: own.worstMs + ms,
+      floorMs: own.floorMs + ms,
+    }));
     const [result, place] = [
       { ...judged, outages },
       createRunDirectory(job.out, job.scenario.name, 1, new Date(STARTED_AT)),
