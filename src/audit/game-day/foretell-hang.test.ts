@@ -7,7 +7,8 @@ const SERVICE = { router: 'kube-service', write: { address: 'orders:5432' } };
 const VIRTUAL_IP = { router: 'address', write: { address: '192.0.2.100:5432' } };
 const PROXY = { router: 'address', service: 'lb', write: { address: 'lb:5000' } };
 
-function foretell(route: object, { fault = 'partition', clientTimeoutMs = undefined, rtoMs = 35_000 }) {
+function foretell(route: object, options: { fault?: string; clientTimeoutMs?: number; rtoMs?: number }) {
+  const { fault = 'partition', clientTimeoutMs, rtoMs = 35_000 } = options;
   const found = { description: { routes: { own: route } }, way: { virtualIps: [{ address: '192.0.2.100' }] } };
   const standard = { configuration: { patroni: CONFIG.patroni, nodes: [{}, {}, {}] }, objectives: { rtoMs } };
   const steps = [{ fault, target: 'leader', hold: 'until-failover' }];

@@ -28,7 +28,7 @@ export function foretellHang(scenario: Scenario, found: Found, standard: Standar
 function leavesSessionsOpen({ description, way }: Found, { configuration: { nodes, proxy } }: Standard): boolean {
   const [name, route] = Object.entries(description.routes)[0] ?? [];
   if (name === undefined || !route) return false;
-  const { router = name, service, standbys = [], write } = route;
+  const { router, service, standbys = [], write } = route;
   const hosts = modelOf(router)?.isDirect ? nodes.length : 1 + standbys.length;
   const isVirtual = way?.virtualIps.some(({ address }) => write.address?.startsWith(`${address}:`));
   const record = { name, router, write: '', read: '', ...(service !== undefined && { service }) };

@@ -17,6 +17,7 @@ import { ChangeRuns } from './runs.js';
 import { readChange, storeChange } from './store.js';
 import { commit, dropSync, edit, editNodes, enterRepository, git, plan, put } from './testing/repository.js';
 import { parseScenario } from '../../scenario/file/load.js';
+import type { Scenario } from '../../scenario/file/schema.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
 
 const EVENTS = leaderKill({ config: { patroni: { synchronousMode: true } } }).events();
@@ -154,7 +155,8 @@ it("compares worst cases also in a user's scenario without a limit", async () =>
   edit('mine.yaml', 'fault: stop', 'fault: kill');
   const planned = await plan('main', { scenarios: ['mine.yaml'] });
   const [marked] = new ChangeRuns(planned, DEFAULT_OF_CHANGE, 'reports/changes/1').listJobs();
-  const [alone, side] = [planned.pairs[0].now, marked].map(({ scenario }) => judge(scenario, EVENTS).outages[0]);
+  const findOutage = ({ scenario }: { scenario: Scenario }) => judge(scenario, EVENTS).outages[0];
+  const [alone, side] = [findOutage(planned.pairs[0].now), findOutage(marked)];
   expect(alone.worstMs).toBe(alone.measuredMs);
   expect(side.worstMs).toBeGreaterThan(side.measuredMs);
 });

@@ -64,7 +64,7 @@ export class ChangeRuns {
         continue;
       }
       const { needsRepeat: _needsRepeat, ...failure } = compared;
-      const isCutShort = typeof pair.before === 'object' && (!ofBase || ofBase.result.interrupted === true);
+      const isCutShort = typeof pair.before === 'object' && (!ofBase || ofBase.result.interrupted);
       const unmeasured =
         ofBase && !compared.before && `The run on ${base.name} has no figure. ${ofBase.result.headline}`;
       failures.push({

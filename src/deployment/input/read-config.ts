@@ -43,10 +43,8 @@ export async function importCluster(
   const stack = await parseImported(exact, sources);
   // A refusal must not wait for a download.
   if (lookahead) return { imported: exact, stack };
-  const imported = await applySubstitutes(
-    exact,
-    await findSubstitutes(stack, chosen, defer ? () => Promise.resolve(defer()) : provide),
-  );
+  const provideLater: Provide = () => Promise.resolve().then(defer);
+  const imported = await applySubstitutes(exact, await findSubstitutes(stack, chosen, defer ? provideLater : provide));
   return { imported, stack: imported === exact ? stack : await parseImported(imported, sources) };
 }
 

@@ -33,7 +33,9 @@ function vary({ name, isBusy, interruptedAt, node: index }: Case): HistoryEvent[
   const findMs = (phase: string): number => events.find((event) => event.phase === phase)?.t ?? events.at(-1).t;
   const fromMs = events.find(({ kind }) => kind === 'fault' || kind === 'step')?.t ?? findMs('faults');
   const toMs = fromMs + (findMs('drain') - fromMs) * (interruptedAt ?? 1);
-  const members = events.find(({ kind }) => kind === 'run-start').nodes.filter(({ role }) => role === 'patroni');
+  const members = events
+    .flatMap((event) => (event.kind === 'run-start' ? event.nodes : []))
+    .filter(({ role }) => role === 'patroni');
   const logged = { kind: 'log-message', node: members[index % members.length].name, program: 'postgresql' };
   const errors = Array.from({ length: 200 }, (_, step) => {
     const t = fromMs + ((toMs - fromMs) * (step + 0.5)) / 200;

@@ -10,7 +10,9 @@ const endsAt = (...ports: number[]) => {
   return { readWrite: end, readOnly: end, routes: [], direct: {} };
 };
 
-function findTimeoutsMs(router: string, hosts: number, { load = {}, userOptions = {}, ...parts } = {}) {
+type Options = { load?: object; userOptions?: { clientTimeoutMs?: number } };
+
+function findTimeoutsMs(router: string, hosts: number, { load = {}, userOptions = {}, ...parts }: Options = {}) {
   const route = { name: router, router, write: '', read: '' };
   const [config] = history()
     .config({ ...parts, route })

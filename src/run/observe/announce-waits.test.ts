@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { nameWait } from '../../core/open-waits.js';
 import { sleep, waitFor, within } from '../../core/wait.js';
+import type { HistoryEvent } from '../../history/events.js';
 import { briefReporter, plainReporter } from '../../verdict/report/live.js';
 import { announceWaits } from './announce-waits.js';
 
@@ -9,19 +10,19 @@ afterEach(() => void vi.useRealTimers());
 
 /** Returns the announcements of a run that does `work`. */
 async function listen(work: (record: (event: object) => void) => Promise<unknown>) {
-  const events = [];
-  const listeners = [];
-  const record = (event: object): void => {
+  const events: HistoryEvent[] = [];
+  const listeners: ((event: HistoryEvent) => void)[] = [];
+  const record = (event: HistoryEvent): void => {
     events.push(event);
     for (const listener of listeners) listener(event);
   };
   const beganMs = performance.now();
   const clock = { now: () => performance.now() - beganMs };
-  const recorder = { subscribe: (listener) => listeners.push(listener) };
+  const recorder = { subscribe: (listener: (typeof listeners)[number]) => listeners.push(listener) } as never;
   const done = announceWaits({ clock, record, recorder }, () => work(record));
   await vi.advanceTimersByTimeAsync(200_000);
   await done;
-  return events.filter(({ kind }) => kind === 'waiting');
+  return events.filter((event) => event.kind === 'waiting');
 }
 
 const pollInVain = (timeoutMs: number): Promise<unknown> => {

@@ -18,10 +18,10 @@ it.each([
   expect(parseProxies(output)).toEqual({ haproxyVersion, pooler });
 });
 
-it.each([ADDRESS_MODEL, SERVICE_MODEL])('$title waits for a pooler that has met a dead server', ({ attempt }) => {
+it.each([ADDRESS_MODEL, SERVICE_MODEL])('$title waits for a pooler that has met a dead server', ({ attemptMs }) => {
   const addedBy = (pooler: EffectiveConfig['pooler'], mode: 'gone' | 'crash-in-place'): number =>
-    attempt({ pooler } as EffectiveConfig, mode).maxMs - attempt({} as EffectiveConfig, mode).maxMs;
-  expect(addedBy({ isCentral: false }, 'crash-in-place')).toBe(16_000);
+    attemptMs({ pooler } as EffectiveConfig, mode) - attemptMs({} as EffectiveConfig, mode);
+  expect(addedBy({ isCentral: false }, 'crash-in-place')).toBe(15_000);
   expect(addedBy({ isCentral: false }, 'gone')).toBe(0);
-  expect(addedBy({ isCentral: true, loginRetryMs: 2000 }, 'gone')).toBe(3000);
+  expect(addedBy({ isCentral: true, loginRetryMs: 2000 }, 'gone')).toBe(2000);
 });

@@ -64,7 +64,7 @@ it('fails clients without a timeout at a Service, and names it beside the outage
   const { checks, remedy } = ask({ rtoMs: 40_000, statedMs: 0, hangMs: 42_000, router: 'kube-service' });
   expect(findCheck(checks, 'hung-sessions')).toMatchObject({
     verdict: 'fail',
-    reason: expect.stringMatching(/30\.6 s.*Service/),
+    reason: expect.stringMatching(/30\.6 s.*Service/) as string,
   });
   expect(remedy).toContain('timeout');
 });

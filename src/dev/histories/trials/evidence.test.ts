@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { scenarioSchema } from '../../../scenario/file/schema.js';
 import { hasFailedAlready } from '../../../verdict/checks/failed-already.js';
 import { isExplainedByMachine } from '../../../verdict/checks/turning-doubts.js';
+import type { SeenState } from '../../../verdict/explain/cause/describe-state.js';
 import { judge } from '../../../verdict/judge/judge.js';
 import { formatResult } from '../../../verdict/report/result/result.js';
 import { readStoredRun } from '../stored-run.js';
@@ -80,8 +81,9 @@ it('advises the repair of a replica whose WAL is gone before the prevention, unl
 
 it('shows a state once if two checks have failed in it, and twice if the cluster differed', () => {
   const result = replay('trials/start-fails');
-  const [cause] = result.causes;
-  const countStates = (state): number =>
+  const [cause] = result.causes ?? [];
+  if (!cause?.state) throw new Error('the run has no state');
+  const countStates = (state: SeenState): number =>
     formatResult({ ...result, causes: [cause, { ...cause, state }] }, {}, { width: 80, color: false }).match(/^At /gm)
       .length;
   const other = { afterMs: 1000, rows: [{ of: 'leader key', text: 'none' }] };

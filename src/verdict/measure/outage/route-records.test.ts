@@ -15,8 +15,8 @@ it.each([
   ["the user's own scenario", {}, false],
 ] as const)('counts the unused timers without a limit in %s', (_what, more, isCounted) => {
   const scenario = askWorstCase(0, {}, { isWorstCase: undefined, userOptions: undefined, ...more });
-  const [{ timers }] = analyse(scenario, timeOutage().events()).routeOutages[0].records;
-  expect(timers.some(({ unusedMs }) => unusedMs > 0)).toBe(isCounted);
+  const [record] = analyse(scenario, timeOutage().events()).routeOutages[0].records;
+  expect(record?.timers.some(({ unusedMs }) => unusedMs > 0)).toBe(isCounted);
 });
 
 describe('the records of a route', () => {

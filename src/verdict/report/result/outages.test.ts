@@ -14,7 +14,7 @@ function tell(timing: Timing, set?: string[]) {
 const STRICT = { config: { patroni: { synchronousMode: true, synchronousModeStrict: true } } };
 
 it('shows the sum of a worst case, with the setting and the line behind each term', () => {
-  const { text, terms } = tell(STRICT);
+  const { text, terms = [] } = tell(STRICT) ?? {};
   expect(text).toMatch(/^34\.3 s.* 48\.0 s/);
   expect(terms.map((term) => /^\+ (\S+) s .*\((.*)\)$/.exec(term)?.slice(1))).toEqual([
     ['11.2', 'synchronous_mode_strict, db1.yml:24'],
@@ -31,9 +31,9 @@ it('shows no sum for a second or less', () => {
   expect(tell({ keyGone: 29_400, admitted: 37_600 }).terms).toHaveLength(1);
 });
 
-it('prints figures that add up, whatever their rounding', () => {
+it('prints figures that add up, whatever their rounding', async () => {
   const ms = fc.integer({ min: 1, max: 20_000 });
-  fc.assert(
+  await fc.assert(
     fc.property(ms, fc.array(ms, { maxLength: 3 }), (measuredMs, others) => {
       const unused = [1001, ...others].map((one) => ({ of: 'a timer', ms: one }));
       const worstMs = unused.reduce((sum, one) => sum + one.ms, measuredMs);
