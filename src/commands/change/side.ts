@@ -11,7 +11,7 @@ import { pairPath, showInBase, type Base } from './base.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 
 /** The absolute paths of the user's files that were opened. `read`: for their text, and not only for their kind. */
-export type OpenedFiles = Map<string, 'skim' | 'read'>;
+type OpenedFiles = Map<string, 'skim' | 'read'>;
 
 /** The change, prepared as `run` prepares it. */
 export interface Side {

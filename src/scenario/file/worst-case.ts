@@ -109,7 +109,7 @@ function hitsHost(step: FaultStep): boolean {
 }
 
 /** Whether some programs of the twin stand for ones that share a host. A real host fails as a whole anyway. */
-export function hasSharedHosts({ layout, programs = [], project }: Scenario['stack']): boolean {
+function hasSharedHosts({ layout, programs = [], project }: Scenario['stack']): boolean {
   return !project && (listMachines(layout).length > 0 || programs.length > 0);
 }
 
