@@ -33,6 +33,7 @@ import { describeRun } from '../verdict/report/several-runs.js';
 import { identifyCluster } from './input/identity.js';
 import { UNKNOWN_SCOPE } from '../run/rehearsal/script/site.js';
 import { shownPath } from '../core/shown-path.js';
+import { RESTART } from '../cluster/source/facts.js';
 
 export interface AuditListener extends StageListener {
   /** What the files alone show. */
@@ -100,7 +101,10 @@ export class Audit {
     const limits = plan.standard.objectives;
     const untestedParts = plan.usersStack ? undefined : listUntestedParts(input).map((part) => addStep(part, plan));
     const steps = plan.usersStack ? [] : listNextSteps(plan, concluded.objectives, drills);
-    const unmatchedAcceptances = unmatchedIn({ ...concluded, untestedParts }, request.accepted);
+    const unmatchedAcceptances = unmatchedIn({ ...concluded, untestedParts }, request.accepted).filter(
+      // Where a file tells what restarts Patroni, this answer is merely no longer needed.
+      (name) => name !== RESTART,
+    );
     const { scope } = identifyCluster(input);
     const judged = {
       state,

@@ -102,9 +102,7 @@ describe.skipIf(lacksCompose)('each printed step gets further', () => {
   it.each(['autobase', 'pigsty', 'percona', 'patroni'])('with no step left in the example %s', async (name) => {
     const root = join(examples, name);
     const accepted = ['no-failsafe', 'single-proxy'].flatMap((rule) => ['--accept', `${rule}=as published`]);
-    // Pigsty adds a key of its own, which a later Patroni might read.
-    const release = name === 'pigsty' ? ['--running', 'patroni=4.1.6'] : [];
-    expect(await followSteps(root, {}, [root, ...accepted, ...release])).toEqual(['0']);
+    expect(await followSteps(root, {}, [root, ...accepted])).toEqual(['0']);
   });
 });
 

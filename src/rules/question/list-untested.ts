@@ -8,12 +8,13 @@ import type { Input } from '../../deployment/input/input.js';
 import type { Warning } from '../rule.js';
 import { isExpectedIn, showsIn } from '../weigh/failure.js';
 import type { UntestedPart } from '../weigh/standard.js';
-import { isLeftOut, lacksDynamicConfig, listOpenParts, listUntestedParts } from '../weigh/untested.js';
+import { isLeftOut, lacksDynamicConfig, listDifferences, listOpenParts, listUntestedParts } from '../weigh/untested.js';
 import { listPartLines } from './ask.js';
 import { listBlamedLines } from './blamed-lines.js';
 import { findRisk } from './list-risks.js';
 import type { Question } from './question.js';
 import { findFilteredPort } from '../../deployment/input/added-filter.js';
+import { RESTART } from '../../cluster/source/facts.js';
 
 const ON_DEFAULTS: FileRemark = {
   text: "Your own timers and replication mode. Your files have no bootstrap.dcs, so Patroni's defaults were used.",
@@ -72,6 +73,7 @@ function findWeakness(warning: Warning, question: Question): FileRemark | undefi
 
 /** Returns what the user has accepted, as far as it is about this cluster and this failure. */
 export function listAccepted(question: Question): Acceptance[] {
+  const { input, failure } = question;
   const warnings = question.warnings
     .filter((warning) => concernsFailure(warning, question))
     .map((warning) => ({
@@ -80,13 +82,16 @@ export function listAccepted(question: Question): Acceptance[] {
       at: listBlamedLines(warning, question),
       isLeftOut: false,
     }));
-  const parts = listUntestedParts(question.input).map((part) => ({
+  const parts = listUntestedParts(input).map((part) => ({
     name: part.name,
     reason: part.accepted,
     at: listPartLines([part]),
     isLeftOut: isLeftOut(part),
   }));
-  return [...Map.groupBy([...parts, ...warnings], ({ name }) => name)].flatMap(([name, same]) => {
+  const isGuessed =
+    listDifferences(input).some(({ name }) => name === RESTART) && failure.situations.includes('patroni-dies');
+  const guesses = isGuessed ? [{ name: RESTART, reason: input.accepted?.[RESTART], at: [], isLeftOut: false }] : [];
+  return [...Map.groupBy([...parts, ...guesses, ...warnings], ({ name }) => name)].flatMap(([name, same]) => {
     const reason = same[0]?.reason;
     const at = [...new Set(same.flatMap((one) => one.at))];
     return reason === undefined

@@ -4,6 +4,8 @@ import {
   DRILL_OPTION,
   ENTRY_OPTION,
   NODES_OPTION,
+  RESTART,
+  UNIT_OPTION,
 } from '../../cluster/source/facts.js';
 import type { NextStep } from '../../cluster/source/origin.js';
 import { splitLines, type Source } from '../../cluster/source/source.js';
@@ -80,9 +82,14 @@ export function findVariableOption({ at, kind }: Change, source: Source | undefi
 }
 
 /** Returns the few short answers that settle all these doubts, or else one command. */
-export function listQuestions(steps: readonly OpenStep[], input: Input, objectives: Objectives): Questions | undefined {
-  if (steps.length === 0) return undefined;
+export function listQuestions(given: readonly OpenStep[], input: Input, objectives: Objectives): Questions | undefined {
+  if (given.length === 0) return undefined;
   const { answersFile: file } = input;
+  // A container has no unit that could be given.
+  const isInContainers = input.imported?.source.launches.some(({ compose }) => compose);
+  const steps = given.map((one) =>
+    isInContainers && one.option === UNIT_OPTION ? { ...one, option: `--accept ${RESTART}=REASON` } : one,
+  );
   const facts = steps.flatMap(({ option, command }) => (command === undefined ? (option ?? []) : []));
   const rest = steps.filter(({ option, command }) => command !== undefined || option === undefined);
   const acceptances = rest.flatMap(({ acceptable = [] }) => acceptable.map((name) => `--accept ${name}=REASON`));

@@ -15,11 +15,11 @@ export interface Truth {
 
 export type Audited = CommandResult & { result: AuditResult };
 
-/** `audit --static --rto 60s`, as on a command line. The samples have a DCS of one member, and no watchdog. */
+/** `audit --static --rto 60s`, as on a command line. The samples have a DCS of one member, no watchdog and no unit. */
 export async function auditFolder(args: readonly string[]): Promise<Audited> {
   const out = writeTree({});
   let ended: CommandResult = { exitCode: 3, stdout: '' };
-  const accepted = ['small-dcs', 'no-watchdog'].flatMap((name) => ['--accept', `${name}=a sample`]);
+  const accepted = ['small-dcs', 'no-watchdog', 'patroni-restart'].flatMap((name) => ['--accept', `${name}=a sample`]);
   const words = ['audit', ...args, '--static', '--rto', '60s', ...accepted, '--out', out];
   await program((one) => (ended = one)).parseAsync(words, { from: 'user' });
   return { ...ended, result: JSON.parse(readFileSync(join(out, 'audit/latest/audit.json'), 'utf8')) as AuditResult };
