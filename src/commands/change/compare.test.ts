@@ -48,6 +48,7 @@ it.each([
   ['another check than the base fails', [run(30, { fails: 'rejoin' })], [run(30, { fails: 'leader' })], 'fail same'],
   ['a limit that both miss', [run(50, { fails: 'write-outage' })], [run(50, { fails: 'write-outage' })], 'fail same'],
   ['a repaired base', [run(50, { fails: 'write-outage' })], [run(30)], 'pass faster'],
+  ['a base that the machine has spoiled', [run(30, { verdict: 'error' })], [run(30)], 'inconclusive unknown'],
   ['no base', [], [run(30)], 'pass unknown'],
   ['no base, and a failed check', [], [run(30, { fails: 'rejoin' })], 'fail unknown'],
   ['a base that formed no cluster', [run(0, { fails: 'cluster-forms', noCluster: {} })], [run(30)], 'pass unknown'],

@@ -60,13 +60,20 @@ export function compareRuns(
   const inherited = canInherit ? old : [];
   const own = inherited.length === 0 ? result.verdict : result.checks.some(isDoubt) ? 'inconclusive' : 'pass';
   const common = { scenario: result.scenario, before, now, inherited, added };
-  if (!before || !now) return { ...common, verdict: own, outcome: 'unknown', needsRepeat: false };
+  // A run that the machine has spoiled might have shown the change to be slower.
+  const isOpen = own === 'pass' && now && base.length > 0 && base.every(isSpoiled);
+  if (!before || !now)
+    return { ...common, verdict: isOpen ? 'inconclusive' : own, outcome: 'unknown', needsRepeat: false };
   const allowed = allowedMs(most, before.worstMs);
   const outcome = compareOutages(before, now, allowed, change.length > 1);
   const ofOutcome = outcome === 'slower' ? 'fail' : outcome === 'unclear' ? 'inconclusive' : 'pass';
   const verdict = own === 'pass' || ofOutcome === 'fail' ? ofOutcome : own;
   const needsRepeat = outcome === 'unclear' && own === 'pass' && change.length === 1;
   return { ...common, verdict, outcome, allowedMs: allowed, needsRepeat };
+}
+
+function isSpoiled({ verdict, noCluster }: RunResult): boolean {
+  return !noCluster && (verdict === 'inconclusive' || verdict === 'error');
 }
 
 /** Load lengthens only what no timer explains. So a difference is certain as far as the timers alone show it too. */

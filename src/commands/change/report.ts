@@ -138,7 +138,7 @@ function drawFailure({ change, runs }: ShownChange, index: number): Part {
   const measurements = [...measureDifference(failure, against), ...(own?.measurements ?? [])];
   const rows: Row[] = [
     ['New failure', added.length > 1 && added.map((reason) => sentence(reason))],
-    ['Base', failure.whyNoBase && `${failure.whyNoBase} So your limits alone judge the run.`],
+    ['Base', failure.whyNoBase && `${failure.whyNoBase} So the two sides were not compared.`],
     ...(own?.rows ?? []),
   ];
   return { verdict, subject: scenario, headline: sentences.filter(Boolean).join(' '), measurements, rows };
@@ -146,7 +146,7 @@ function drawFailure({ change, runs }: ShownChange, index: number): Part {
 
 function listChangeRows(change: ChangeResult): Row[] {
   const { against, mergeBase, whyNoBase, unversioned, leftOut, failures, commands, answersFile } = change;
-  const measured = failures.map(({ scenario }) => scenario);
+  const measured = failures.flatMap(({ scenario, now }) => (now ? scenario : []));
   const names = [...new Set(leftOut.map(({ name, at }) => `${name}${formatPlaces(at)}`.trim()))];
   const open = new Set(listSevereRisks(change).flatMap(({ rule, isAccepted }) => (isAccepted ? [] : rule)));
   const answers = [...open].map((rule) => `${rule}: <your reason>`).join('\n');
