@@ -122,10 +122,13 @@ async function runBothSides(
     };
   };
   await runOnMachine(runs.listJobs(), execution, listen, context);
+  // An executor throws for an interruption only if jobs were left.
+  context.signal.throwIfAborted();
   const { jobs, isMachineBusy } = runs.listRepeats();
   if (jobs.length === 0) return;
   log('The difference is near the limit, or no timer explains it. So both sides run once more.');
   await runOnMachine(jobs, isMachineBusy ? { workers: 1, ...execution } : execution, listen, context);
+  context.signal.throwIfAborted();
 }
 
 async function writeChange(
