@@ -15,7 +15,7 @@ const COMMANDS: Groups = {
 
 const OPTIONS: Groups = {
   'Running test clusters:': 'list show',
-  'Your limits:': 'rto rpo accept accept-file with-fix fail-on',
+  'Your limits:': 'rto rpo client-timeout accept accept-file with-fix fail-on',
   'What to run:':
     'for faults shrink shrink-for static drills all tag only shard runs rounds seed bail resume allow-commands',
   'Your application:': 'app url clients',

@@ -54,7 +54,7 @@ export function nearestPackages(told: Running, stated?: Running, substitutes: Su
     patroni: choosePatroni(running.patroni, findOwn('patroni'), { suite, versions: { postgresql } }),
     haproxy: running.haproxy === undefined ? suite : suiteWithHaproxy(running.haproxy),
   };
-  const changes = COMPARED.flatMap(({ program, title, packaged }): Change[] => {
+  const changes = COMPARED.flatMap(({ program, title, packaged, ...named }): Change[] => {
     const [wanted, origin] = [running[program], origins[program]];
     if (wanted === undefined || wanted === (isSuite(origin) ? packaged[origin] : origin)) return [];
     const taken = isSuite(origin)
@@ -70,7 +70,7 @@ export function nearestPackages(told: Running, stated?: Running, substitutes: Su
         why,
         kind: 'equivalent',
         routine: false,
-        ...(program === 'haproxy' && { name: HAPROXY_VERSION }),
+        ...named,
       },
     ];
   });
@@ -112,7 +112,7 @@ export function applyBinDirVersion(
 const COMPARED = [
   { program: 'postgresql', title: 'PostgreSQL', packaged: POSTGRESQL_IN },
   { program: 'patroni', title: 'Patroni', packaged: PATRONI_IN },
-  { program: 'haproxy', title: 'HAProxy', packaged: HAPROXY_IN },
+  { program: 'haproxy', title: 'HAProxy', packaged: HAPROXY_IN, name: HAPROXY_VERSION },
 ] as const;
 
 /** `own` is the origin of the user's PostgreSQL, if the twin can have that. */

@@ -258,7 +258,7 @@ it('leaves the stderr of commands on targets to core/command-failure.ts', () => 
   // These run on this machine, and mask what they quote.
   expect(using.toSorted()).toEqual([
     'deployment/sources/ansible/sandbox.ts',
-    'deployment/sources/check-own-haproxy.ts',
+    'deployment/sources/ask-image.ts',
     'deployment/sources/compose/read-services.ts',
   ]);
 });

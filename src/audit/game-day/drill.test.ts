@@ -449,7 +449,7 @@ describe('the drills', () => {
         shows: (name) => (name === 'leader-network-loss' ? shown : {}),
       });
       const figure = '2.00 s (at worst 20.6 s)';
-      expect(readFileSync(join(store.path, 'report.html'), 'utf8')).toContain(`>${figure}</text>`);
+      expect(readFileSync(join(store.path, 'report.html'), 'utf8')).toContain(`>${figure}</div>`);
       expect(printEnding(result)).toContain(`So far: ${figure} in leader-network-loss.`);
     });
 

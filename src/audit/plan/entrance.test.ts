@@ -84,7 +84,7 @@ it('says that the load takes the list of hosts where no way is given', async () 
 
 it('runs the twin without the address on an engine that has none, and still reads its files', async () => {
   const files = writeCluster(mkdtempSync(join(directory, 'bound-')), { change: replace('*:5000', '192.0.2.100:5000') });
-  const input = await readInput({ ...files, keepalived });
+  const input = { ...(await readInput({ ...files, keepalived })), accepted: { ip_nonlocal_bind: 'it is 1' } };
   const plan = await planAudit({ ...input, whyNoAddress: 'the engine is rootless' }, OBJECTIVES);
   expect(plan.warnings).toEqual((await planAudit(input, OBJECTIVES)).warnings);
   for (const drill of plan.drills.slice(0, 1)) {

@@ -12,6 +12,7 @@ import { above, all, drop, replace, writeWithUnit, type Change } from '../../rul
 import { auditStatically, terminalOf } from '../testing/static-audit.js';
 
 const objectives = { rtoMs: 60_000 };
+const RESTARTED = { 'patroni-restart': 'by a supervisor' };
 const NO_FAILSAFE = drop('failsafe_mode');
 const KEEPS_SESSIONS = replace(' on-marked-down shutdown-sessions', '');
 const NO_WATCHDOG = replace('mode: required', "mode: 'off'");
@@ -42,7 +43,7 @@ it.for<[string, Change, string, string]>([
   ['no pg_rewind in strict mode', drop('use_pg_rewind'), 'missed met met missed', 'fail'],
   ['no login for pg_rewind', all(CASES['hba-lacks-rewind'].change, drop('mode_strict')), 'met met met missed', 'fail'],
 ])('forecasts each objective with %s', async ([, change, states, verdict]) => {
-  const result = await auditStatically({ change, objectives });
+  const result = await auditStatically({ change, objectives }, { accepted: RESTARTED } as never);
   expect(result.objectives.map(({ forecast }) => forecast?.state).join(' ')).toBe(states);
   expect(result.verdict).toBe(verdict);
   expect(renderAuditJUnit(result, []).includes('<failure')).toBe(verdict === 'fail');
@@ -83,7 +84,7 @@ it('shows the deciding warnings before graver ones, however little room there is
 
 it('prints no miss for a warning that is accepted, and passes', async () => {
   const result = await auditStatically({ change: UNFENCED, objectives }, {
-    accepted: { 'no-watchdog': 'ours' },
+    accepted: { 'no-watchdog': 'ours', ...RESTARTED },
   } as never);
   expect(result.verdict).toBe('pass');
   expect(terminalOf(result)).toMatch(/One primary +accepted risk +no-watchdog/);

@@ -23,6 +23,8 @@ export const NODES_OPTION = '--nodes N';
 export const SITE_OPTION = '--site NAME=HOSTS';
 export const ENTRY_OPTION = '--entry haproxy|pgbouncer';
 export const UNIT_OPTION = '--patroni patroni.service';
+/** Tells whether systemd reads the DCS's file of variables. */
+export const DCS_UNIT_OPTION = '--etcd UNIT';
 /** The name by which a user says that a supervisor restarts Patroni at once. */
 export const RESTART = 'patroni-restart';
 /** Stands in place of an option where the block `cluster` of the answers settles a doubt. */

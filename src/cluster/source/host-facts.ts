@@ -43,6 +43,8 @@ export interface UnitFacts {
   shown: Record<string, string>;
   /** By the path in a node's layout: `unit.restart`. */
   places: Legend['places'];
+  /** It only tries a likely kind of restart, and says nothing about how Patroni is started. */
+  isGuess?: true;
 }
 
 export interface NodeFacts extends Launch {

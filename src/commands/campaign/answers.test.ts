@@ -119,7 +119,7 @@ it('writes the rounds as CSV, in which text stays text', () => {
   const [head, line] = formatRoundsCsv([single([round])]).split('\r\n');
   expect(head).toMatch(/^\uFEFFscenario,configuration,round,seed,/);
   expect(line).toContain(',true,false,22700,22700,19700,');
-  expect(line?.endsWith(`,"'@db","'=HYPERLINK(""x""), or\nnot",,`)).toBe(true);
+  expect(line?.endsWith(`,"'@db","'=HYPERLINK(""x""), or\nnot",,,`)).toBe(true);
 });
 
 describe('whole configurations', () => {

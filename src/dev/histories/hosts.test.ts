@@ -89,12 +89,12 @@ describe('reads that all fail while etcd has no quorum', () => {
   });
 
   it.each([
-    ['as it is written', true],
-    ["on a user's cluster", false],
-  ])('fail the scenario %s', async (_where, isAsWritten) => {
+    ['as it is written', true, /^Reads .* down for at least 3\d.* healed/],
+    ["on a user's cluster", false, /^Reads .* down for 3\d/],
+  ])('fail the scenario %s', async (_where, isAsWritten, pattern) => {
     const adapted = await builtIn('etcd-quorum-loss');
     const { verdict, cause } = judge(isAsWritten ? { ...adapted, isBuiltIn: undefined } : adapted, withoutReads);
-    expect([verdict, cause]).toEqual(['fail', expect.stringMatching(/^Reads .* down for 3\d/)]);
+    expect([verdict, cause]).toEqual(['fail', expect.stringMatching(pattern)]);
   });
 });
 

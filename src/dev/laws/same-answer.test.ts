@@ -60,7 +60,7 @@ const OF_OTHER_FAILURES: Readonly<Record<string, string>> = {
 /** The audit estimates their outage. In a run the measured worst case decides, and the flawless history has quick checks. */
 const ESTIMATED = ['rise-slow'];
 /** A guess decides only another failure than a dead leader. */
-const GUESSED = ['one-etcd-listed'];
+const GUESSED = ['one-etcd-listed', 'watchdog-late'];
 const UNDECIDED = ['standby-cluster', 'bootstrap-differs'];
 
 /**

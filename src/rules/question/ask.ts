@@ -1,4 +1,4 @@
-import { DRILL_OPTION, RESTART, UNIT_OPTION } from '../../cluster/source/facts.js';
+import { DCS_UNIT_OPTION, DRILL_OPTION, RESTART, UNIT_OPTION } from '../../cluster/source/facts.js';
 import { shellQuoted } from '../../core/shell.js';
 import { POSTGRES_CONF } from '../../deployment/sources/folder/postgres-conf.js';
 import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
@@ -17,7 +17,6 @@ import { dropLine, listBlamedLines } from './blamed-lines.js';
 import { describeFileAnswer } from './describe-file-answer.js';
 import { describeFix } from './describe-fix.js';
 import type { Question } from './question.js';
-import { UNIT_OPTION as ETCD_UNIT } from '../../deployment/programs/etcd/source.js';
 
 /** Turns what a run cannot know into a question that a DBA can answer, with the step for each answer. */
 
@@ -63,7 +62,7 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
       text: 'Set it to 1, now and in sysctl.conf. For an IPv6 address, the setting is net.ipv6.ip_nonlocal_bind.',
     },
   }),
-  [ETCD_UNIT]: ({ names, named, at, option }, question) => ({
+  [DCS_UNIT_OPTION]: ({ names, named, at, option }, question) => ({
     text: `Does systemd read ${dropLine(at)}? Unlike a shell, it keeps a comment or a variable as part of the value of ${named}.`,
     ifSo: state(option, question) ?? readCluster(option),
     ifNot: accept(names, 'a shell or Compose reads it', question),
@@ -101,7 +100,7 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
  * affect.
  */
 export function askAboutParts(parts: readonly UntestedPart[], question: Question): OpenQuestion[] {
-  const asksForAll = [askAssumed, askUnread, askUndeployed, askAboutDocument, ASSUMPTIONS[ETCD_UNIT]];
+  const asksForAll = [askAssumed, askUnread, askUndeployed, askAboutDocument, ASSUMPTIONS[DCS_UNIT_OPTION]];
   const keyOf = (part: UntestedPart): string => {
     const { why, name, option, changesSettings, file } = part;
     if (!asksForAll.includes(chooseAsk(part))) return JSON.stringify([why, name]);

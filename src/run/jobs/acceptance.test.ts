@@ -27,7 +27,7 @@ it.each([
   ['patroni: { postgresql: { use_pg_rewind: false } }', 'leader-network-loss', { rejoin: { means: 'any' } }],
   [withUnit('restart: no, killMode: mixed'), 'patroni-kill', { leader: 'any', steps: [{ hold: '29s' }] }],
   [withUnit('restart: always, killMode: mixed'), 'patroni-kill', { leader: 'any', steps: [{ hold: '15s' }] }],
-  [withUnit('restart: always, killMode: process'), 'patroni-kill', { leader: 'stays', writeOutage: '< 52s' }],
+  [withUnit('restart: always, killMode: process'), 'patroni-kill', { leader: 'stays', writeOutage: '< 50s' }],
   [withProxies('count: 1, isRestarted: false'), 'haproxy-kill', { writeOutage: 'none' }],
   [withProxies('count: 1, isRestarted: true'), 'haproxy-kill', { writeOutage: 'any', steps: [{ hold: '100ms' }, {}] }],
   [

@@ -8,6 +8,7 @@ import {
   refuseStatements,
   unmask,
 } from '../../../cluster/source/placeholders.js';
+import { DCS_UNIT_OPTION } from '../../../cluster/source/facts.js';
 import { refuseScript } from '../../../cluster/source/foreign-files.js';
 import { locateLine, type Launch, type SourceFile } from '../../../cluster/source/source.js';
 import { isUnit, parseUnit, readEnvironmentFiles, readUnitCommand, splitWords } from '../../systemd-unit.js';
@@ -65,9 +66,6 @@ export function sortFiles(files: readonly SourceFile[]): Record<'units' | 'varia
     yaml: others.filter((one) => !variables.includes(one)),
   };
 }
-
-/** Tells whether systemd reads a file of variables. */
-export const UNIT_OPTION = '--etcd UNIT';
 
 const parsedLaunches = new WeakMap<Launch, ParsedLaunch>();
 
@@ -137,7 +135,7 @@ async function readCommand({ files, host, args, env, fileSystem }: Launch): Prom
       at: placeOf({ path: file, line }),
       was: name,
       why: 'assumed: a shell or Compose reads this file; systemd would keep a comment or a variable as part of the value',
-      ...{ kind: 'assumed', affects: 'dcs', name, option: UNIT_OPTION },
+      ...{ kind: 'assumed', affects: 'dcs', name, option: DCS_UNIT_OPTION },
     }));
   return { settings: words ? [...pickVariables(command.env), ...parseFlags(words)] : [], differences };
 }

@@ -36,6 +36,7 @@ const NO_RESTART: NonNullable<Source['likelyUnit']> = {
   settings: { restart: 'no', restartDelayMs: 100, killMode: 'process' },
   shown: {},
   places: {},
+  isGuess: true,
 };
 
 export const GUESSES: readonly Unknown[] = [

@@ -8,8 +8,7 @@ import type { ImportedStack } from '../import-stack.js';
 import { formatBlock, formatHops } from '../../answer-block.js';
 import { findHostName, tabulateImport } from './tabulate.js';
 import type { Source } from '../../../cluster/source/source.js';
-import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
-import { shortPlace } from '../../programs/haproxy/files.js';
+import { describeWrongEnd } from '../../programs/haproxy/stated-end.js';
 import { listHostNames } from '../../edges.js';
 
 /** The code of the error for answers that the files contradict. */
@@ -18,7 +17,6 @@ export const CONTRADICTED = 'CLUSTER_CONTRADICTED';
 type Conflict = [key: string, message: string];
 type Reload = (source: Source) => Promise<ImportedStack>;
 
-const PASSING = { leader: 'the leader', replicas: 'replicas', all: 'every node', none: 'no node' };
 const ROUTES = ['writes', 'reads'] as const;
 
 /** @throws UsageError unless the test cluster is what the answers state, so that no answer is ignored. */
@@ -27,7 +25,10 @@ export async function checkStated(imported: ImportedStack, reload: Reload): Prom
   if (!stated) return;
   const table = tabulateImport(imported);
   const refused = compareAddresses(stated, table, imported);
-  const ofEnds = ROUTES.flatMap((key) => compareEnd(key, stated, imported));
+  const ofEnds = ROUTES.flatMap((key): Conflict[] => {
+    const message = describeWrongEnd(key, stated, imported.deployment.parsed.haproxy.haproxy);
+    return message === undefined ? [] : [[key, message]];
+  });
   const conflicts = [
     ...compareHosts(stated, table, imported),
     ...refused,
@@ -98,24 +99,4 @@ function compareAddresses({ addresses = {} }: StatedCluster, table: ClusterTable
       return [[key, `expected an address of ${name}, got ${address}, which ${owner} has (${other.at})`]];
     });
   });
-}
-
-/** Compares where a route is said to end with the nodes that pass the check of its port. */
-function compareEnd(key: (typeof ROUTES)[number], stated: StatedCluster, { deployment }: ImportedStack): Conflict[] {
-  const end = stated.ends?.[key] ?? (key === 'writes' ? 'leader' : undefined);
-  if (key === 'writes' && end !== 'leader') return [[key, `expected writes to end at the leader, got ${end}`]];
-  const file = deployment.parsed.haproxy.haproxy;
-  const port = stated[key]?.find(({ program }) => program === 'haproxy')?.port;
-  const all = file ? [file.write, file.read, ...file.others] : [];
-  const listener = all.find((one) => one.port === port);
-  if (!file || !listener || end === undefined) return [];
-  const passing = passedBy(listener.check);
-  // Without any port that finds the leader, the mistake is in haproxy.cfg.
-  const isWrong =
-    end === 'leader'
-      ? passing !== 'leader' && all.some(({ check }) => passedBy(check) === 'leader')
-      : end === 'replicas' && passing === 'leader';
-  if (!isWrong) return [];
-  const actual = `which leads to ${PASSING[passing ?? 'none']} (${shortPlace(file, listener.checked.number)})`;
-  return [[key, `expected a port that leads to ${end === 'leader' ? PASSING.leader : end}, got ${port}, ${actual}`]];
 }

@@ -108,7 +108,8 @@ function findOtherPassword(
   user: string,
 ): 'some' | 'none' | 'unknown' {
   if (launch?.env.some(({ name, value }) => /^PG(PASS|SERVICE)/.test(name) && value !== '')) return 'some';
-  if (!onHost?.libpqUsers) return !onHost && launch?.host && launch.args && !unit ? 'none' : 'unknown';
+  if (!onHost?.libpqUsers)
+    return !onHost && launch?.host && launch.args && (!unit || unit.isGuess) ? 'none' : 'unknown';
   return onHost.libpqUsers.some((one) => one === '*' || one === (user || onHost.user)) ? 'some' : 'none';
 }
 
