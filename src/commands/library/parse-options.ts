@@ -157,7 +157,9 @@ function nameAttached(): { attachTo?: string } {
 
 /** Returns the option of which `name` is a typo, or a longer form such as `rto_seconds`. */
 function findMeant(name: string, known: readonly string[]): string | undefined {
-  return nearest(name, known)[0] ?? known.find((one) => name.toLowerCase().startsWith(one.toLowerCase()));
+  const near = nearest(name, known);
+  const likeliest = near.find((one) => one.startsWith(name)) ?? near[0];
+  return likeliest ?? known.find((one) => name.toLowerCase().startsWith(one.toLowerCase()));
 }
 
 function listUnknown(options: object, known: readonly string[]): string[] {

@@ -92,7 +92,32 @@ const place =
   (files) => ({ ...files, options: { ...files.options, site } });
 const NOT_STRICT = drop('synchronous_mode_strict');
 
+function addUnit(lines: string): UserFiles {
+  const files = plant(ASYNCHRONOUS, replace('mode: required', "mode: 'off'"));
+  const service = '[Service]\nExecStart=/usr/bin/patroni /etc/patroni.yml\nKillMode=process\nRestart=on-failure\n';
+  return { ...files, texts: { ...files.texts, 'db.service': `${service}${lines}\n` } };
+}
+
 const OF_FILES: Row<UserFiles>[] = [
+  [
+    'unit-no-restart',
+    addUnit('RestartPreventExitStatus=1 SIGKILL'),
+    { "remove SIGKILL from the exit statuses in Patroni's unit, and reload systemd": edit(replace(' SIGKILL', '')) },
+  ],
+  [
+    'unit-no-restart',
+    addUnit('ExecStartPre=/bin/sleep 45'),
+    { "remove the sleep from Patroni's unit, and reload systemd": edit(drop('ExecStartPre')) },
+  ],
+  [
+    'unit-tied',
+    addUnit('[Unit]\nRequires=etcd.service'),
+    {
+      "replace Requires= with Wants= in Patroni's unit on db1, db2 and db3, and reload systemd": edit(
+        replace('Requires=', 'Wants='),
+      ),
+    },
+  ],
   [
     'ignored-settings',
     vary({ change: dynamic('primary_race_backoff: 2') }, '4.1.6'),

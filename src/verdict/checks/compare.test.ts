@@ -92,7 +92,10 @@ it('takes the failure with the longest worst case, and not the longest measureme
 });
 
 it('a limit within the error of the worst case is undecided', () => {
-  const record = { ...recordWait('haproxy', span(0, 10_000), []), timers: [{ of: 'the key', unusedMs: 2000 }] };
+  const record = {
+    ...recordWait('haproxy', span(0, 10_000), []),
+    timers: [{ of: 'the key', unusedMs: 2000, settings: [] }],
+  };
   const compare = (ms: number) =>
     compareOutage({ ...record, between: { minMs: 9800, maxMs: 10_000 } }, new Comparison('<=', ms, `${ms}ms`));
   expect([11_700, 11_900, 12_000].map(compare)).toMatchObject([
@@ -267,7 +270,7 @@ describe('what a pass has not tested', () => {
 });
 
 describe('a record of 9.8 s to 10.1 s, whose timer ran for 6 s and left 2 s unused', () => {
-  const key = { of: 'the key', used: span(0, 6000), unusedMs: 2000 };
+  const key = { of: 'the key', used: span(0, 6000), unusedMs: 2000, settings: [] };
   const between = { minMs: 9800, maxMs: 10_100 };
   const record = { ...span(0, 10_000), parts: [span(0, 10_000)], between, timers: [key], leastMs: 0, evidence: [] };
   const unseen = { timers: [{ ...key, unknownMs: 1000 }] };

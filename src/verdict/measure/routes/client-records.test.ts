@@ -15,7 +15,14 @@ it.each([
   const client = { route: name, outages: [span(1000, 4000), span(4500, 6000), span(6500, 9000)], intervalMs: 200 };
   const routeOutages = ['haproxy', 'pgbouncer', 'libpq'].map(route);
   expect(
-    listClientRecords(client, { routeOutages, facts: { steps: [] }, injections: [], heals: [], scenario: {} }),
+    listClientRecords(client, {
+      routeOutages,
+      facts: { steps: [] },
+      injections: [],
+      heals: [],
+      scenario: {},
+      limits: {},
+    }),
   ).toMatchObject([
     // Each of the six ends may be off by one interval.
     { ...span(1000, 9000), between: { minMs: 5800, maxMs: 7000 }, timers: timers.map((of) => ({ of })) },
