@@ -23,7 +23,12 @@ it.each([
   ['too long an outage before an abort', [RECORD], abortAt(beginRun(), 9000), 2000, 'fail'],
 ])('a route with ten writes a second and %s', (_what, records, run, limitMs, verdict) => {
   const facts = listFacts(run);
-  expect(judgeRouteWrites({ facts, records }, atMost(limitMs), { facts, limits: {}, injections: [] }).verdict).toBe(
-    verdict,
-  );
+  expect(
+    judgeRouteWrites({ facts, records }, atMost(limitMs), {
+      facts,
+      limits: {},
+      injections: [],
+      scenario: { expect: {} },
+    }).verdict,
+  ).toBe(verdict);
 });

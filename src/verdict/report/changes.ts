@@ -15,7 +15,7 @@ export function groupedChanges<T extends Shown>(all: readonly T[]): { why: strin
 /** What became of a difference, for a command with `--config`. The option that settles it is another command's. */
 export function describeFate({ why, option }: Pick<StackChange, 'why' | 'option'>): string {
   if (!option?.startsWith('--')) return why;
-  return `${why}; settle it with patroni-chaos ${/^--(?:dsn|accept) /.test(option) ? 'audit' : 'import'} ${option}`;
+  return `${why}; settle it with patroni-chaos ${/^--(?:dsn|accept)\b/.test(option) ? 'audit' : 'import'} ${option}`;
 }
 
 /** The rows of a table of differences. */
