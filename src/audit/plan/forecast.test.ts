@@ -43,7 +43,7 @@ it.for<[string, Change, string, string]>([
   ['no pg_rewind in strict mode', drop('use_pg_rewind'), 'missed met met missed', 'fail'],
   ['no login for pg_rewind', all(CASES['hba-lacks-rewind'].change, drop('mode_strict')), 'met met met missed', 'fail'],
 ])('forecasts each objective with %s', async ([, change, states, verdict]) => {
-  const result = await auditStatically({ change, objectives }, { accepted: RESTARTED } as never);
+  const result = await auditStatically({ change, objectives }, { accepted: RESTARTED });
   expect(result.objectives.map(({ forecast }) => forecast?.state).join(' ')).toBe(states);
   expect(result.verdict).toBe(verdict);
   expect(renderAuditJUnit(result, []).includes('<failure')).toBe(verdict === 'fail');
@@ -83,9 +83,12 @@ it('shows the deciding warnings before graver ones, however little room there is
 });
 
 it('prints no miss for a warning that is accepted, and passes', async () => {
-  const result = await auditStatically({ change: UNFENCED, objectives }, {
-    accepted: { 'no-watchdog': 'ours', ...RESTARTED },
-  } as never);
+  const result = await auditStatically(
+    { change: UNFENCED, objectives },
+    {
+      accepted: { 'no-watchdog': 'ours', ...RESTARTED },
+    },
+  );
   expect(result.verdict).toBe('pass');
   expect(terminalOf(result)).toMatch(/One primary +accepted risk +no-watchdog/);
   expect(terminalOf(result)).not.toMatch(/miss(ed|es)/);

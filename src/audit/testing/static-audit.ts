@@ -5,7 +5,7 @@ import { expect, onTestFinished } from 'vitest';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { Audit } from '../audit.js';
-import { readInput, type InputOptions, type Stack } from '../../deployment/input/input.js';
+import { readInput, type Input, type InputOptions, type Stack } from '../../deployment/input/input.js';
 import { planAudit, type Plan } from '../plan/plan.js';
 import { renderAuditJUnit } from '../report/junit.js';
 import { auditPage } from '../report/page.js';
@@ -18,14 +18,14 @@ import { PROBLEMS } from '../../rules/registry.js';
 /** `audit --static` of a variation of the sample, which stores nothing. */
 export async function auditStatically(
   variation: Variation,
-  options: InputOptions = {},
+  options: InputOptions & Pick<Input, 'accepted'> = {},
   chosenFixes: string[] = [],
 ): Promise<AuditResult> {
   const directory = mkdtempSync(join(tmpdir(), 'audit-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const { objectives = OBJECTIVES } = variation;
   const files = { ...writeWithUnit(directory, variation), ...options };
-  const plan = await planAudit(await readInput(files), objectives);
+  const plan = await planAudit({ ...(await readInput(files)), accepted: options.accepted }, objectives);
   return (await writeStatically({ ...plan, chosenFixes }, files)).result;
 }
 
