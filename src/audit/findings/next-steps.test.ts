@@ -6,7 +6,7 @@ type Doubt = Parameters<typeof chooseStep>[0] & { acceptable?: string[] };
 
 const FILES = { answersFile: 'audit-answers.yaml' } as Input;
 const PROJECT: Input = { ...FILES, place: { compose: 'c.yaml', cluster: 'shop', map: ['patroni=a'] } };
-const HOSTS = { place: { ssh: 'db1' }, imported: { source: { hosts: {} } } } as Input;
+const HOSTS = { place: { ssh: 'db1' }, imported: { source: { hosts: {}, launches: [] } } } as unknown as Input;
 const READ = 'patroni-chaos audit --ssh HOSTS --static';
 const NODES: Doubt = { option: '--nodes N' };
 const ABSENT: Doubt = { kind: 'unread', acceptable: ['own.yml'] };
