@@ -31,7 +31,7 @@ async function freePort(): Promise<number> {
 
 describe('ports to publish on', () => {
   it('are the preferred ones where they are free, and others where they are taken', async () => {
-    const [free, taken] = [await freePort(), await takenPort()];
+    const [taken, free] = [await takenPort(), await freePort()];
     const [first, second, third] = await choosePorts([free, taken, null], true, seededRandom(1));
     expect(first).toBe(free);
     expect(second).not.toBe(taken);
