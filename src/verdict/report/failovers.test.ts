@@ -51,6 +51,7 @@ describe('a run of two failovers', () => {
     const [firstMs = NaN, secondMs = NaN] = result.faults.map(({ effectiveAtMs }) => effectiveAtMs ?? NaN);
     expect(new Set(html.match(/seconds (?:after|since) [\w ]+/g))).toEqual(new Set(['seconds after the first fault']));
     expect(html).toContain(`patroni2 at ${formatDuration(secondMs - firstMs)}.`);
+    expect(html.match(/(?<=in force at )[\d.]+/g)).toEqual(['0.000', ((secondMs - firstMs) / 1000).toFixed(3)]);
     // The second chart's labels lie after the second fault, and each place gives the promotion the same time.
     const [, , chart = ''] = html.split('<div class="waterfall">');
     const ticks = chart.split('<p class="legend">')[0]?.match(/(?<=>)\d+(?= s<\/text>)/g) ?? [];

@@ -1,6 +1,7 @@
 import { describeFault } from '../measure/describe-fault.js';
 import type { RunResult } from '../explain/run-result.js';
 import { countChanges, formatRoutineChanges, tabulateChanges } from './changes.js';
+import { findClock, formatMoment, type PageClock } from './clock.js';
 import { coded, soft, type Block, type Section } from './document/model.js';
 import { plural } from '../../core/units.js';
 import { count, describeMachine, duration } from './format.js';
@@ -9,7 +10,7 @@ import type { FaultSummary } from '../measure/results.js';
 /** The settings and faults in force during the run, and the health of the harness itself. */
 export function settingsSection(result: RunResult): Section {
   const entries = Object.entries(result.settings);
-  const faults = result.faults.map(describeFaultTimes);
+  const faults = result.faults.map((fault) => describeFaultTimes(fault, findClock(result)));
   const blocks: Block = [
     { only: ['html', 'markdown'], blocks: entries.length === 0 ? 'The settings were not read.' : { rows: entries } },
     listDifferences(result),
@@ -19,11 +20,11 @@ export function settingsSection(result: RunResult): Section {
   return { id: 'settings', title: 'Settings, faults and harness', foldedIn: ['markdown'], blocks };
 }
 
-function describeFaultTimes(fault: FaultSummary): Block {
+function describeFaultTimes(fault: FaultSummary, clock: PageClock): Block {
   const { target, node, effectiveAtMs, healedAtMs, isStillDown, proof } = fault;
-  const begin = effectiveAtMs === null ? 'never took effect' : `in force at ${duration(effectiveAtMs)}`;
+  const begin = effectiveAtMs === null ? 'never took effect' : `in force at ${formatMoment(effectiveAtMs, clock)}`;
   const over = isStillDown ? 'over, but not healed' : 'healed';
-  const end = healedAtMs === null ? 'not healed' : `${over} at ${duration(healedAtMs)}`;
+  const end = healedAtMs === null ? 'not healed' : `${over} at ${formatMoment(healedAtMs, clock)}`;
   return { text: [`${describeFault(fault)} ${target} (${node}): ${begin}, ${end}`, soft(proof && ` (${proof})`)] };
 }
 
